@@ -43,26 +43,27 @@ public final class Await {
     /**
      * Checks that the timeout is valid and that this thread may block, then starts an operation and waits for its result.
      *
-     * @param pending describes the unfinished operation, for the message of a timeout
+     * @param timeoutDetail describes the unfinished operation, for the message of a timeout
      */
     static <T> T call(
-            String method, Duration timeout, Supplier<CompletionStage<T>> operation, Supplier<String> pending) {
+            String method, Duration timeout, Supplier<CompletionStage<T>> operation, Supplier<String> timeoutDetail) {
         Duration atMost = validatedTimeout(method, timeout);
-        return get(method, operation.get(), atMost, pending);
+        return get(method, operation.get(), atMost, timeoutDetail);
     }
 
     /** Like {@link #call}, for an operation that applies the timeout itself. */
-    static <T> T timedCall(String method, Duration timeout, Function<Duration, CompletionStage<T>> operation) {
+    static <T> T callPassingTimeout(String method, Duration timeout, Function<Duration, CompletionStage<T>> operation) {
         Duration atMost = validatedTimeout(method, timeout);
         return get(method, operation.apply(atMost), atMost.plus(GRACE), () -> "the node does not respond");
     }
 
     private static Duration validatedTimeout(String method, Duration timeout) {
         NonBlockingThread.rejectBlocking(method);
-        return Durations.timeoutOf(method, timeout);
+        return Durations.checkedTimeout(method, timeout);
     }
 
-    private static <T> T get(String method, CompletionStage<T> stage, Duration timeout, Supplier<String> pending) {
+    private static <T> T get(
+            String method, CompletionStage<T> stage, Duration timeout, Supplier<String> timeoutDetail) {
         try {
             return stage.toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -77,7 +78,7 @@ public final class Await {
             throw new OverlayException("the operation was cancelled", e);
         } catch (TimeoutException e) {
             throw new OverlayException(
-                    method + " timed out after " + Durations.text(timeout) + ": " + pending.get(), e);
+                    method + " timed out after " + Durations.format(timeout) + ": " + timeoutDetail.get(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OverlayException(method + " was interrupted; the operation may still complete", e);

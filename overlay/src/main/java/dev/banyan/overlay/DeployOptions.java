@@ -26,12 +26,12 @@ public final class DeployOptions {
     /** The maximum number of images of a version. */
     public static final int IMAGES_MAX = 16;
 
-    private static final Pattern IMAGE =
+    private static final Pattern IMAGE_REFERENCE =
             Pattern.compile("[a-z0-9][a-z0-9._/-]{0,254}(:\\w[\\w.-]{0,127}|@sha256:[0-9a-f]{64})");
 
     private static final int MEMBERS_MAX = 1024;
     private static final int FAILURES_MAX = 200;
-    private static final int SHARED_MAX = 32;
+    private static final int SHARED_PATHS_MAX = 32;
     private static final int TEXT_CHARS_MAX = 200;
     private static final int SELECTOR_CHARS_MAX = 1000;
     private static final Duration DURATION_MAX = Duration.ofHours(24);
@@ -290,11 +290,11 @@ public final class DeployOptions {
      */
     public DeployOptions withShared(Collection<String> paths) {
         List<String> normalized = paths.stream()
-                .map(DeployOptions::sharedPath)
+                .map(DeployOptions::normalizeSharedPath)
                 .distinct()
                 .sorted()
                 .toList();
-        requireInRange("the number of shared paths", 0, SHARED_MAX, normalized.size());
+        requireInRange("the number of shared paths", 0, SHARED_PATHS_MAX, normalized.size());
         for (String outer : normalized) {
             for (String inner : normalized) {
                 if (!inner.equals(outer) && (inner + "/").startsWith(outer.endsWith("/") ? outer : outer + "/")) {
@@ -323,11 +323,11 @@ public final class DeployOptions {
     /** Returns a copy with this {@link #message}. The text is reduced to one line of 200 characters, so a commit message can be passed as it is. */
     public DeployOptions withMessage(String text) {
         DeployOptions copy = new DeployOptions(this);
-        copy.message = historyLine(text);
+        copy.message = toHistoryLine(text);
         return copy;
     }
 
-    static String historyLine(String text) {
+    static String toHistoryLine(String text) {
         String line = text.replaceAll("[\\p{Cc}\\s]+", " ").strip();
         return line.codePointCount(0, line.length()) <= TEXT_CHARS_MAX
                 ? line
@@ -387,7 +387,7 @@ public final class DeployOptions {
         List<String> distinct = names.stream().distinct().toList();
         requireInRange("the number of images", 0, IMAGES_MAX, distinct.size());
         for (String name : distinct) {
-            if (!IMAGE.matcher(name).matches()) {
+            if (!IMAGE_REFERENCE.matcher(name).matches()) {
                 throw new IllegalArgumentException(
                         "an image must be REPOSITORY:TAG or REPOSITORY@sha256:HEX, such as team/shop:1.2, was '" + name
                                 + "'");
@@ -398,7 +398,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    private static String sharedPath(String given) {
+    private static String normalizeSharedPath(String given) {
         String path = given.strip();
         List<String> parts = Stream.of(path.split("/", -1))
                 .filter(part -> !part.isEmpty() && !part.equals("."))
@@ -424,7 +424,7 @@ public final class DeployOptions {
 
     private static Duration requireInRange(String what, Duration value) {
         if (value.isNegative() || value.compareTo(DURATION_MAX) > 0) {
-            throw new IllegalArgumentException(what + " must be 0 to 24 h, was " + Durations.text(value));
+            throw new IllegalArgumentException(what + " must be 0 to 24 h, was " + Durations.format(value));
         }
         return value;
     }

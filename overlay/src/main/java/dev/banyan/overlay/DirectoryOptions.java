@@ -22,7 +22,7 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
     /** The default of {@link #keepVersions}: use the value of the directory's last release or deployment, or 1 if there is none. */
     public static final int KEEP_VERSIONS_INHERITED = -1;
 
-    private static final String EXECUTABLE = ":(executable)";
+    private static final String EXECUTABLE_PREFIX = ":(executable)";
 
     private static final DirectoryOptions DEFAULTS =
             new DirectoryOptions(List.of(), List.of(), false, KEEP_VERSIONS_INHERITED);
@@ -54,7 +54,7 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
 
     /** Returns a copy with these include patterns instead of the current ones. */
     public DirectoryOptions withInclude(List<String> patterns) {
-        return with(patterns, executable());
+        return withPatterns(patterns, executable());
     }
 
     /**
@@ -63,25 +63,27 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
      * Windows, files that start with {@code #!} and Linux programs need no pattern.
      */
     public DirectoryOptions withExecutable(List<String> patterns) {
-        return with(reincluded(), patterns);
+        return withPatterns(reincluded(), patterns);
     }
 
     /** Returns the patterns of {@link #withExecutable}. */
     public List<String> executable() {
         return include.stream()
-                .filter(entry -> entry.startsWith(EXECUTABLE))
-                .map(entry -> entry.substring(EXECUTABLE.length()))
+                .filter(entry -> entry.startsWith(EXECUTABLE_PREFIX))
+                .map(entry -> entry.substring(EXECUTABLE_PREFIX.length()))
                 .toList();
     }
 
     /** Returns the patterns of {@link #withInclude}, which are {@link #include} without the {@link #executable} ones. */
     public List<String> reincluded() {
-        return include.stream().filter(entry -> !entry.startsWith(EXECUTABLE)).toList();
+        return include.stream()
+                .filter(entry -> !entry.startsWith(EXECUTABLE_PREFIX))
+                .toList();
     }
 
-    private DirectoryOptions with(List<String> reincluded, List<String> executable) {
+    private DirectoryOptions withPatterns(List<String> reincluded, List<String> executable) {
         List<String> entries = new ArrayList<>(reincluded);
-        executable.forEach(pattern -> entries.add(EXECUTABLE + pattern));
+        executable.forEach(pattern -> entries.add(EXECUTABLE_PREFIX + pattern));
         return new DirectoryOptions(exclude, entries, withOwners, keepVersions);
     }
 

@@ -40,7 +40,7 @@ public interface Group {
      * @throws OverlayException on timeout, with the current number of members; see {@link Await#result}
      */
     default void waitForMembers(int count, Duration timeout) {
-        Await.timedCall("Group.waitForMembers", timeout, atMost -> awaitMembers(count, atMost));
+        Await.callPassingTimeout("Group.waitForMembers", timeout, atMost -> awaitMembers(count, atMost));
     }
 
     /** Returns the members that this node currently knows, including itself, sorted by name. */

@@ -34,8 +34,8 @@ final class JacksonCodec<T> implements TopicCodec<T> {
                     .build();
         }
 
-        static Binding bind(boolean binary, Type type) {
-            ObjectMapper mapper = binary ? CBOR : JSON;
+        static Binding bind(boolean useCbor, Type type) {
+            ObjectMapper mapper = useCbor ? CBOR : JSON;
             JavaType known = mapper.constructType(type);
             return new Binding(mapper.writerFor(known), mapper.readerFor(known));
         }
@@ -43,12 +43,12 @@ final class JacksonCodec<T> implements TopicCodec<T> {
 
     private record Binding(ObjectWriter writer, ObjectReader reader) {}
 
-    private final boolean binary;
+    private final boolean useCbor;
     private final Type type;
     private volatile @Nullable Binding binding;
 
-    private JacksonCodec(boolean binary, Type type) {
-        this.binary = binary;
+    private JacksonCodec(boolean useCbor, Type type) {
+        this.useCbor = useCbor;
         this.type = type;
     }
 
@@ -63,7 +63,7 @@ final class JacksonCodec<T> implements TopicCodec<T> {
     private Binding binding() {
         Binding known = binding;
         if (known == null) {
-            known = Mappers.bind(binary, type);
+            known = Mappers.bind(useCbor, type);
             binding = known;
         }
         return known;

@@ -35,18 +35,18 @@ public final class OpenTelemetryTracer implements TransferTracer {
     private static final AttributeKey<String> OUTCOME = AttributeKey.stringKey("banyan.outcome");
     private static final AttributeKey<String> FILE_NAME = AttributeKey.stringKey("file.name");
     private static final AttributeKey<Long> FILE_BYTES = AttributeKey.longKey("file.size");
-    private static final AttributeKey<Long> RECEIVED = AttributeKey.longKey("banyan.bytes.received");
-    private static final AttributeKey<Long> DUPLICATE = AttributeKey.longKey("banyan.bytes.duplicate");
-    private static final AttributeKey<Long> RESUMED = AttributeKey.longKey("banyan.bytes.resumed");
-    private static final AttributeKey<Long> SENT = AttributeKey.longKey("banyan.bytes.sent");
-    private static final AttributeKey<Long> RATE = AttributeKey.longKey("banyan.bytes_per_second");
-    private static final AttributeKey<Double> STALL = AttributeKey.doubleKey("banyan.longest_stall_seconds");
-    private static final AttributeKey<Long> REJECTED = AttributeKey.longKey("banyan.chunks.rejected");
-    private static final AttributeKey<Long> REQUESTED = AttributeKey.longKey("banyan.chunks.requested");
-    private static final AttributeKey<Long> LATE = AttributeKey.longKey("banyan.chunks.late");
-    private static final AttributeKey<Long> UPSTREAMS = AttributeKey.longKey("banyan.upstream_changes");
+    private static final AttributeKey<Long> BYTES_RECEIVED = AttributeKey.longKey("banyan.bytes.received");
+    private static final AttributeKey<Long> BYTES_DUPLICATE = AttributeKey.longKey("banyan.bytes.duplicate");
+    private static final AttributeKey<Long> BYTES_RESUMED = AttributeKey.longKey("banyan.bytes.resumed");
+    private static final AttributeKey<Long> BYTES_SENT = AttributeKey.longKey("banyan.bytes.sent");
+    private static final AttributeKey<Long> BYTES_PER_SECOND = AttributeKey.longKey("banyan.bytes_per_second");
+    private static final AttributeKey<Double> LONGEST_STALL = AttributeKey.doubleKey("banyan.longest_stall_seconds");
+    private static final AttributeKey<Long> CHUNKS_REJECTED = AttributeKey.longKey("banyan.chunks.rejected");
+    private static final AttributeKey<Long> CHUNKS_REQUESTED = AttributeKey.longKey("banyan.chunks.requested");
+    private static final AttributeKey<Long> CHUNKS_LATE = AttributeKey.longKey("banyan.chunks.late");
+    private static final AttributeKey<Long> UPSTREAM_CHANGES = AttributeKey.longKey("banyan.upstream_changes");
     private static final AttributeKey<Long> RECEIVERS = AttributeKey.longKey("banyan.receivers");
-    private static final AttributeKey<Long> MISSING = AttributeKey.longKey("banyan.receivers.missing");
+    private static final AttributeKey<Long> RECEIVERS_MISSING = AttributeKey.longKey("banyan.receivers.missing");
 
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -127,32 +127,32 @@ public final class OpenTelemetryTracer implements TransferTracer {
             span.addEvent(
                     "repair",
                     Attributes.of(
-                            REQUESTED,
+                            CHUNKS_REQUESTED,
                             soFar.requestedChunks(),
-                            LATE,
+                            CHUNKS_LATE,
                             soFar.lateChunks(),
-                            UPSTREAMS,
+                            UPSTREAM_CHANGES,
                             soFar.upstreamChanges()));
         }
 
         @Override
         public void end(TransferStatus result, Repairs repairs) {
             double seconds = (System.nanoTime() - startedNanos) / NANOS_PER_SECOND;
-            long moved = result.receivers().isPresent() ? result.bytesSent() : result.bytesReceived();
+            long transferredBytes = result.receivers().isPresent() ? result.bytesSent() : result.bytesReceived();
             span.setAttribute(FILE_BYTES, result.fileBytes())
-                    .setAttribute(RECEIVED, result.bytesReceived())
-                    .setAttribute(DUPLICATE, result.duplicateBytes())
-                    .setAttribute(RESUMED, result.resumedBytes())
-                    .setAttribute(SENT, result.bytesSent())
-                    .setAttribute(RATE, Math.round(moved / seconds))
-                    .setAttribute(STALL, result.longestStall().toNanos() / NANOS_PER_SECOND)
-                    .setAttribute(REJECTED, result.rejectedChunks())
-                    .setAttribute(REQUESTED, repairs.requestedChunks())
-                    .setAttribute(LATE, repairs.lateChunks())
-                    .setAttribute(UPSTREAMS, repairs.upstreamChanges());
+                    .setAttribute(BYTES_RECEIVED, result.bytesReceived())
+                    .setAttribute(BYTES_DUPLICATE, result.duplicateBytes())
+                    .setAttribute(BYTES_RESUMED, result.resumedBytes())
+                    .setAttribute(BYTES_SENT, result.bytesSent())
+                    .setAttribute(BYTES_PER_SECOND, Math.round(transferredBytes / seconds))
+                    .setAttribute(LONGEST_STALL, result.longestStall().toNanos() / NANOS_PER_SECOND)
+                    .setAttribute(CHUNKS_REJECTED, result.rejectedChunks())
+                    .setAttribute(CHUNKS_REQUESTED, repairs.requestedChunks())
+                    .setAttribute(CHUNKS_LATE, repairs.lateChunks())
+                    .setAttribute(UPSTREAM_CHANGES, repairs.upstreamChanges());
             result.receivers()
                     .ifPresent(receivers -> span.setAttribute(RECEIVERS, (long) receivers.members())
-                            .setAttribute(MISSING, (long) receivers.members() - receivers.verified()));
+                            .setAttribute(RECEIVERS_MISSING, (long) receivers.members() - receivers.verified()));
             String outcome = result.outcome().map(Enum::name).orElse("INTERRUPTED");
             span.setAttribute(OUTCOME, outcome.toLowerCase(Locale.ROOT));
             if (!outcome.equals("COMPLETE") && !outcome.equals("NOBODY")) {

@@ -22,7 +22,7 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
         timeout.ifPresent(atMost -> {
             if (atMost.isNegative() || atMost.isZero() || atMost.compareTo(TIMEOUT_MAX) > 0) {
                 throw new IllegalArgumentException("the acknowledgement timeout must be above zero and at most "
-                        + Durations.text(TIMEOUT_MAX) + ", was " + Durations.text(atMost));
+                        + Durations.format(TIMEOUT_MAX) + ", was " + Durations.format(atMost));
             }
         });
         receivers = List.copyOf(receivers);

@@ -14,7 +14,7 @@ import java.util.Optional;
 public record Requester(String subject, String job, String requestKey, Optional<Selector> limit) {
     /** Creates a requester. */
     public Requester {
-        subject = DeployOptions.historyLine(subject);
-        job = DeployOptions.historyLine(job);
+        subject = DeployOptions.toHistoryLine(subject);
+        job = DeployOptions.toHistoryLine(job);
     }
 }

@@ -58,6 +58,6 @@ public final class RollbackOptions {
 
     /** Returns a copy with this {@link #message}, which is reduced as in {@link DeployOptions#withMessage}. */
     public RollbackOptions withMessage(String text) {
-        return new RollbackOptions(version, selector, immediate, DeployOptions.historyLine(text));
+        return new RollbackOptions(version, selector, immediate, DeployOptions.toHistoryLine(text));
     }
 }

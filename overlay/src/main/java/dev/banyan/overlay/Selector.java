@@ -27,7 +27,7 @@ public final class Selector {
     private static final Pattern CONDITION = Pattern.compile("([^=\\p{Cntrl}]+?)(!=|==?)([^=\\p{Cntrl}]+)");
 
     private record Condition(String name, boolean equal, String value) {
-        boolean holds(Map<String, String> labels) {
+        boolean isMetBy(Map<String, String> labels) {
             return value.equals(labels.get(name)) == equal;
         }
 
@@ -77,7 +77,7 @@ public final class Selector {
 
     /** Returns whether a member with these labels meets every condition. */
     public boolean matches(Map<String, String> labels) {
-        return conditions.stream().allMatch(condition -> condition.holds(labels));
+        return conditions.stream().allMatch(condition -> condition.isMetBy(labels));
     }
 
     /** Returns the distinct names of the labels that the conditions test. */
@@ -105,7 +105,7 @@ public final class Selector {
      */
     public static Optional<Selector> in(Collection<String> receivers) {
         String text = receivers.stream()
-                .filter(Selector::isCondition)
+                .filter(Selector::isConditionEntry)
                 .map(entry -> entry.substring(ENTRY_PREFIX.length()))
                 .collect(Collectors.joining(","));
         try {
@@ -117,16 +117,16 @@ public final class Selector {
 
     /** Returns a list of recipients without its selector. */
     public static List<String> namesAndLabels(Collection<String> receivers) {
-        return receivers.stream().filter(entry -> !isCondition(entry)).toList();
+        return receivers.stream().filter(entry -> !isConditionEntry(entry)).toList();
     }
 
     /** Replaces the names and labels in a list of recipients, and preserves its selector. */
     static List<String> replaceNames(List<String> receivers, Collection<String> names) {
-        return Stream.concat(names.stream(), receivers.stream().filter(Selector::isCondition))
+        return Stream.concat(names.stream(), receivers.stream().filter(Selector::isConditionEntry))
                 .toList();
     }
 
-    private static boolean isCondition(String entry) {
+    private static boolean isConditionEntry(String entry) {
         return entry.startsWith(ENTRY_PREFIX) && entry.indexOf('=', ENTRY_PREFIX.length()) >= 0;
     }
 

@@ -47,7 +47,7 @@ public record SendOptions(
     private static final int MODE_MAX = 0777;
 
     /** The highest rate limit, in bits per second. */
-    public static final long LIMIT_MAX = BitRate.HIGHEST;
+    public static final long LIMIT_MAX = BitRate.MAX_BITS_PER_SECOND;
 
     private static final SendOptions DEFAULTS = new SendOptions(0);
 

@@ -28,7 +28,7 @@ final class SettingValues {
 
     private static final List<Class<?>> UNCONVERTED_TYPES =
             List.of(Boolean.class, Number.class, ConfigValue.class, ConfigMemorySize.class);
-    private static final List<Class<?>> TEXTUAL =
+    private static final List<Class<?>> TO_STRING_TYPES =
             List.of(CharSequence.class, Character.class, File.class, URI.class, URL.class, UUID.class);
 
     private final String key;
@@ -66,7 +66,9 @@ final class SettingValues {
                     depth);
         }
         // A path is an Iterable of paths.
-        return value instanceof Iterable<?> elements && !(value instanceof Path) ? list(elements, depth) : text(value);
+        return value instanceof Iterable<?> elements && !(value instanceof Path)
+                ? list(elements, depth)
+                : convertToString(value);
     }
 
     private List<@Nullable Object> list(Iterable<?> elements, int depth) {
@@ -75,8 +77,8 @@ final class SettingValues {
         return list;
     }
 
-    private String text(Object value) {
-        if (TEXTUAL.stream().anyMatch(type -> type.isInstance(value))) {
+    private String convertToString(Object value) {
+        if (TO_STRING_TYPES.stream().anyMatch(type -> type.isInstance(value))) {
             return value.toString();
         }
         if (value instanceof Path path) {
@@ -86,7 +88,7 @@ final class SettingValues {
             return path.toString();
         }
         if (value instanceof Duration duration) {
-            return nanos(duration);
+            return formatDuration(duration);
         }
         if (value instanceof Enum<?> constant) {
             return constant.name();
@@ -103,7 +105,7 @@ final class SettingValues {
     }
 
     /** Formats with a unit, which settings require; the configuration library would store a bare number of milliseconds. */
-    private String nanos(Duration duration) {
+    private String formatDuration(Duration duration) {
         try {
             return duration.toNanos() + "ns";
         } catch (ArithmeticException e) {

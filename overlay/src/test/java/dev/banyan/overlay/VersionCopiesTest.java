@@ -52,7 +52,7 @@ class VersionCopiesTest {
                 COPY.matcher(Manual.read(file))
                         .replaceAll(copy -> copy.group(1)
                                 + (copy.group(1).equals("banyan_") || copy.group(2) != null
-                                        ? BuildVersion.debian()
+                                        ? BuildVersion.debianVersion()
                                         : BuildVersion.get())));
     }
 }

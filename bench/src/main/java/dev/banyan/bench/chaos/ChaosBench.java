@@ -55,12 +55,12 @@ public final class ChaosBench {
                 RunDirectory directory =
                         new RunDirectory(options.directory(), "chaos", options.keep(), facilities.namespaces());
                 Harness harness = new Harness(directory, directory.root())) {
-            Testbed testbed = facilities.testbed(directory.directory("probe"));
+            Testbed testbed = facilities.probeTestbed(directory.directory("probe"));
             options.requireFaults(facilities.unavailable());
             facilities
                     .unavailable()
                     .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
-            Cluster.natObstacle(testbed).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
+            Cluster.whyNoNat(testbed).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
                     + (options.keep() ? "" : " until the run ends"));
             Assignment assignment = new Assignment(
@@ -74,25 +74,25 @@ public final class ChaosBench {
             // The run needs a separate process, which can enter the namespaces of the nodes' network.
             Jvm jvm = Jvm.plain(
                     Jvm.C1_ONLY, "-XX:+UseSerialGC", "-Xmx2g", AdminClient.HOST_OPTION, AdminClient.KEEP_ALIVE_OPTION);
-            return follow(
-                    harness.startWorker("run", jvm.on(facilities.runner()), () -> ChaosRun.start(assignment)),
+            return awaitOutcome(
+                    harness.startWorker("run", jvm.on(facilities.commandPrefix()), () -> ChaosRun.start(assignment)),
                     directory);
         }
     }
 
-    private Outcome follow(Worker<ChaosRun> run, RunDirectory directory) {
+    private Outcome awaitOutcome(Worker<ChaosRun> run, RunDirectory directory) {
         while (true) {
             ChaosRun.Status status =
                     run.measure(ChaosRun::status, STATUS_TIMEOUT).value();
             List<Long> pids = new ArrayList<>(status.pids());
             pids.add(run.process().pid());
-            directory.usedBy(pids);
+            directory.setProcesses(pids);
             Outcome outcome = status.outcome();
             if (outcome != null) {
                 return outcome;
             }
             ChaosRun.Progress progress = status.progress();
-            watcher.doing(progress.done(), progress.total(), progress.what());
+            watcher.progress(progress.done(), progress.total(), progress.what());
             Pause.of(POLL);
         }
     }

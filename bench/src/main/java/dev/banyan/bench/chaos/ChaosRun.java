@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs a chaos run: sets up the nodes, injects faults under load, awaits convergence, runs final operations, and checks the history. */
 final class ChaosRun {
-    private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration FORMATION_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** The elapsed and the planned seconds of fault injection, and a description of the current phase. */
@@ -86,7 +86,7 @@ final class ChaosRun {
         }
         return new Status(
                 progress,
-                cluster.withGuest().stream()
+                cluster.nodesAndGuest().stream()
                         .flatMap(node -> node.pid().stream())
                         .toList(),
                 outcome);
@@ -97,13 +97,13 @@ final class ChaosRun {
         injectFaults();
         recorder.add("", new Incident.Healed());
         long healedAt = recorder.now();
-        Verdict verdict = converge();
+        Verdict verdict = awaitConvergence();
         Optional<Double> converged =
                 verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
         if (!verdict.pending()) {
             showPhase("performing the last operations");
             workloads.finish();
-            verdict = converge();
+            verdict = awaitConvergence();
         }
         return outcome(verdict, converged);
     }
@@ -114,7 +114,7 @@ final class ChaosRun {
         }
         cluster.setUp();
         Await.value(
-                FORM_TIMEOUT,
+                FORMATION_TIMEOUT,
                 TICK,
                 workloads::formationProblem,
                 Optional::isEmpty,
@@ -151,30 +151,30 @@ final class ChaosRun {
                 seconds < options.seconds() || essentialLeft.get() > 0;
                 seconds = (recorder.now() - start) / 1000) {
             progress = new Progress(Math.min((int) seconds, progress.total()), progress.total(), "injecting faults");
-            tick(tasks);
+            superviseAndPause(tasks);
         }
         progress = new Progress(progress.total(), progress.total(), "ending the faults");
         faultPeriod.end();
         Parallel.join(tasks);
-        while (workloads.stepping()) {
-            showPhase(unfinishedWork());
-            tick(List.of());
+        while (workloads.anyRunning()) {
+            showPhase(describeUnfinishedWork());
+            superviseAndPause(List.of());
         }
-        workloads.requireRunning();
+        workloads.throwIfFailed();
         restartExited();
     }
 
-    private String unfinishedWork() {
+    private String describeUnfinishedWork() {
         String lacking = Stream.of(Feature.values())
-                .filter(feature -> !recorder.hasProgressed(feature))
+                .filter(feature -> !recorder.hasSucceeded(feature))
                 .map(Feature::toString)
                 .collect(Collectors.joining(", "));
         return lacking.isEmpty() ? "waiting for the running operations" : "waiting for a first success of " + lacking;
     }
 
-    private void tick(List<CompletableFuture<Void>> tasks) {
+    private void superviseAndPause(List<CompletableFuture<Void>> tasks) {
         Parallel.join(tasks.stream().filter(CompletableFuture::isDone).toList());
-        workloads.requireRunning();
+        workloads.throwIfFailed();
         restartExited();
         Pause.of(TICK);
     }
@@ -182,11 +182,11 @@ final class ChaosRun {
     /** Restarts the nodes that have exited, as a service manager would. The exit still counts as a violation. */
     private void restartExited() {
         for (Node node : cluster.nodes()) {
-            if (node.control().tryLock()) {
+            if (node.processLock().tryLock()) {
                 try {
                     node.start();
                 } finally {
-                    node.control().unlock();
+                    node.processLock().unlock();
                 }
             }
         }
@@ -194,26 +194,26 @@ final class ChaosRun {
 
     /** Upgrades one node after the other, in the middle half of the run if the machine is fast enough. */
     private void upgrade(Build next) {
-        faultPeriod.continuesAfter(options.duration().dividedBy(4));
+        faultPeriod.sleepUnlessEnded(options.duration().dividedBy(4));
         for (Node node : cluster.nodes()) {
             long due = recorder.now() + options.duration().toMillis() / 2 / options.nodes();
-            node.control().lock();
+            node.processLock().lock();
             try {
                 node.upgrade(next);
             } finally {
-                node.control().unlock();
+                node.processLock().unlock();
             }
-            cluster.enrolWith(next);
-            faultPeriod.continuesAfter(Duration.ofMillis(due - recorder.now()));
+            cluster.setGuestBuild(next);
+            faultPeriod.sleepUnlessEnded(Duration.ofMillis(due - recorder.now()));
         }
     }
 
-    private Verdict converge() throws IOException {
+    private Verdict awaitConvergence() throws IOException {
         showPhase("waiting for the nodes to converge");
         long deadline = recorder.now() + options.settleSeconds() * 1000;
         while (true) {
             workloads.observe();
-            workloads.requireRunning();
+            workloads.throwIfFailed();
             restartExited();
             Pause.of(TICK);
             long start = recorder.now();
@@ -243,17 +243,17 @@ final class ChaosRun {
                 history.all(Operation.class).size(),
                 verdict.violations(),
                 verdict.promises(),
-                Figures.workloads(history),
-                Figures.faults(history, options.faults(), assignment.unavailable()),
+                RunStatistics.workloads(history),
+                RunStatistics.faults(history, options.faults(), assignment.unavailable()),
                 assignment.upgrade() == null
                         ? null
                         : history.all(Incident.Upgraded.class).size(),
-                Figures.usage(history),
+                RunStatistics.usage(history),
                 converged.orElse(null),
                 LogSummary.of(directory.resolve("logs")),
                 options.keep() ? directory.toString() : null);
         List<String> diagnosis =
-                report.violations().isEmpty() ? List.of() : Figures.diagnosis(history, directory.resolve("logs"));
+                report.violations().isEmpty() ? List.of() : RunStatistics.diagnosis(history, directory.resolve("logs"));
         return new Outcome(report, diagnosis, Timeline.page(history, report, assignment.commandLine()));
     }
 }

@@ -61,7 +61,7 @@ final class Facilities implements AutoCloseable {
         this.wanted = wanted;
         if (NAMESPACE_FAULTS.stream().anyMatch(wanted::contains)) {
             try {
-                isolate(count);
+                createNamespacedHosts(count);
             } catch (BenchException e) {
                 markUnavailable(NAMESPACE_FAULTS, String.valueOf(e.getMessage()));
                 network.ifPresent(HostNetwork::close);
@@ -70,17 +70,17 @@ final class Facilities implements AutoCloseable {
             }
         }
         while (hosts.size() < count) {
-            hosts.add(new Host(List.of(), clientAddress, linkPort(), ports.take(), ports.take()));
+            hosts.add(new Host(List.of(), clientAddress, reserveLinkPort(), ports.take(), ports.take()));
         }
     }
 
-    private void isolate(int count) {
+    private void createNamespacedHosts(int count) {
         requirePrograms(List.of("ip", "nsenter", "nft"));
         HostNetwork created = new HostNetwork(count);
         network = Optional.of(created);
-        String address = created.addressSwitch();
+        String address = created.assignSwitchAddress();
         for (int i = 0; i < count; i++) {
-            Host host = new Host(created.enter(i), created.address(i), LINK_PORT, ADMIN_PORT, MIRROR_PORT);
+            Host host = new Host(created.nsenterRunner(i), created.address(i), LINK_PORT, ADMIN_PORT, MIRROR_PORT);
             Firewall.install(host, address);
             hosts.add(host);
         }
@@ -95,7 +95,7 @@ final class Facilities implements AutoCloseable {
     }
 
     /** Reserves a link port and its control port, which is {@link #CONTROL_PORT_OFFSET} lower. Returns the link port. */
-    private int linkPort() {
+    private int reserveLinkPort() {
         Set<Integer> taken = new HashSet<>();
         int port;
         do {
@@ -111,8 +111,8 @@ final class Facilities implements AutoCloseable {
     }
 
     /** Returns the command prefix that runs a program where it can reach all hosts; empty on loopback. */
-    List<String> runner() {
-        return network.map(HostNetwork::onSwitch).orElse(List.of());
+    List<String> commandPrefix() {
+        return network.map(HostNetwork::switchRunner).orElse(List.of());
     }
 
     /**
@@ -120,14 +120,15 @@ final class Facilities implements AutoCloseable {
      *
      * @param scratch an empty directory on the file system of the run
      */
-    Testbed testbed(Path scratch) {
+    Testbed probeTestbed(Path scratch) {
         boolean disks = network.isPresent() && DISK_FAULTS.stream().anyMatch(wanted::contains) && probeDisks(scratch);
-        Optional<String> clock =
-                network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP) ? clockLibrary(scratch) : Optional.empty();
+        Optional<String> clock = network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP)
+                ? findClockLibrary(scratch)
+                : Optional.empty();
         return new Testbed(List.copyOf(hosts), clientAddress, network.isPresent(), disks, clock.orElse(null));
     }
 
-    /** Returns the wanted faults that the machine cannot provide, with the reasons. Call {@link #testbed} first. */
+    /** Returns the wanted faults that the machine cannot provide, with the reasons. Call {@link #probeTestbed} first. */
     Map<FaultKind, String> unavailable() {
         return new EnumMap<>(unavailable);
     }
@@ -143,7 +144,7 @@ final class Facilities implements AutoCloseable {
         }
     }
 
-    private Optional<String> clockLibrary(Path scratch) {
+    private Optional<String> findClockLibrary(Path scratch) {
         Optional<String> library = Optional.empty();
         if (scratch.startsWith(Cluster.SHARED_MEMORY)) {
             markUnavailable(Set.of(FaultKind.CLOCK_JUMP), "it requires a --dir outside " + Cluster.SHARED_MEMORY);

@@ -44,7 +44,7 @@ final class Timeline {
         for (Feature feature : Feature.values()) {
             List<Event<Operation>> operations = history.operations(feature);
             for (boolean succeeded : List.of(true, false)) {
-                thinned(operations.stream()
+                downsample(operations.stream()
                                 .filter(event -> event.fact().result().succeeded() == succeeded)
                                 .toList())
                         .forEach(event -> add(lanes, feature.toString(), succeeded ? 0 : 1, event));
@@ -57,9 +57,9 @@ final class Timeline {
                             "violations", 3, step.start(), step.end(), violation.promise() + ": " + step.text()));
         }
         List<Plot> plots = new ArrayList<>();
-        LATENCY_PLOTS.forEach(features -> plots.add(latency(history, features)));
+        LATENCY_PLOTS.forEach(features -> plots.add(latencyPlot(history, features)));
         for (Observation.Resource resource : Observation.Resource.values()) {
-            plots.add(usage(history, resource));
+            plots.add(usagePlot(history, resource));
         }
         return PlotPage.of("Banyan chaos", command, lanes, plots, report.lines(List.of()));
     }
@@ -73,7 +73,7 @@ final class Timeline {
                 (event.node() + " " + event.fact().text()).strip());
     }
 
-    private static <T> List<T> thinned(List<T> items) {
+    private static <T> List<T> downsample(List<T> items) {
         int step = 1 + items.size() / MARKS_PER_LANE_MAX;
         return IntStream.range(0, items.size())
                 .filter(i -> i % step == 0)
@@ -82,13 +82,13 @@ final class Timeline {
     }
 
     /** Plots the slowest operation of each interval. */
-    private static Plot latency(History history, List<Feature> features) {
+    private static Plot latencyPlot(History history, List<Feature> features) {
         Plot plot = new Plot("Latency", TIME, new Plot.Axis("slowest successful operation (s)", false));
         long interval = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);
         for (Feature feature : features) {
             Map<Long, Long> slowest = new TreeMap<>();
             history.operations(feature).stream()
-                    .filter(Figures::hasLatency)
+                    .filter(RunStatistics::hasLatency)
                     .forEach(event -> slowest.merge(event.start() / interval, event.end() - event.start(), Math::max));
             plot.curve(
                     feature.toString(),
@@ -99,7 +99,7 @@ final class Timeline {
         return plot;
     }
 
-    private static Plot usage(History history, Observation.Resource resource) {
+    private static Plot usagePlot(History history, Observation.Resource resource) {
         boolean bytes = resource.name().endsWith("_BYTES");
         String title = resource.name().replace("_BYTES", "").toLowerCase(Locale.ROOT);
         Plot plot = new Plot("Steady nodes: " + title, TIME, new Plot.Axis(bytes ? "MB" : "count", false));

@@ -80,29 +80,29 @@ final class BenchCommand implements Runnable {
                 benchmarks,
                 DistributeOptions.class,
                 (options, watcher) -> new DistributeBench(options, watcher).run(),
-                text(DistributeReport::lines));
+                textReporter(DistributeReport::lines));
         add(
                 distribute,
                 NetworksOptions.class,
                 (options, watcher) -> new NetworksBench(options, watcher).run(),
                 BenchCommand::reportNetworks);
-        add(distribute, RebuiltOptions.class, RebuiltBench::run, text(RebuiltReport::lines));
+        add(distribute, RebuiltOptions.class, RebuiltBench::run, textReporter(RebuiltReport::lines));
         add(
                 benchmarks,
                 ReceiveOptions.class,
                 (options, watcher) -> new ReceiveBench(options, watcher).run(),
-                text(ReceiveReport::lines));
-        add(benchmarks, FetchBenchOptions.class, FetchBench::run, text(FetchReport::lines));
+                textReporter(ReceiveReport::lines));
+        add(benchmarks, FetchBenchOptions.class, FetchBench::run, textReporter(FetchReport::lines));
         add(
                 benchmarks,
                 RelayOptions.class,
                 (options, watcher) -> new RelayBench(options, watcher).run(),
-                text(RelayReport::lines));
+                textReporter(RelayReport::lines));
         add(
                 benchmarks,
                 FanoutOptions.class,
                 (options, watcher) -> new FanoutBench(options, watcher).run(),
-                text(FanoutReport::lines));
+                textReporter(FanoutReport::lines));
         add(
                 benchmarks,
                 NodeBenchOptions.class,
@@ -115,7 +115,7 @@ final class BenchCommand implements Runnable {
                 BenchCommand::reportFleet);
         new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::reportChaos)
                 .addTo(benchmarks);
-        add(benchmarks, RepairOptions.class, RepairBench::run, text(RepairReport::lines));
+        add(benchmarks, RepairOptions.class, RepairBench::run, textReporter(RepairReport::lines));
         add(
                 benchmarks,
                 OverloadOptions.class,
@@ -139,13 +139,13 @@ final class BenchCommand implements Runnable {
                 .addTo(parent);
     }
 
-    private static <O, R> Reporter<O, R> text(Function<R, List<String>> lines) {
+    private static <O, R> Reporter<O, R> textReporter(Function<R, List<String>> lines) {
         return (options, report, output) -> output.print(report, lines);
     }
 
     private static void reportNetworks(NetworksOptions options, NetworksReport report, ReportOutput output) {
         output.print(report, NetworksReport::lines);
-        ReportOutput.write("--chart", options.chart(), () -> NetworksChart.svg(report));
+        ReportOutput.writeFile("--chart", options.chart(), () -> NetworksChart.svg(report));
         for (Tool tool : List.of(Tool.BANYAN, Tool.MIXED)) {
             NetworksReport.Overall overall = report.summary().get(tool.label());
             if (overall != null && overall.overCount() > 0) {
@@ -161,7 +161,7 @@ final class BenchCommand implements Runnable {
 
     private static void reportFleet(FleetOptions options, FleetReport report, ReportOutput output) {
         output.print(report, FleetReport::lines);
-        ReportOutput.write("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
+        ReportOutput.writeFile("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
         if (!report.failures().isEmpty()) {
             throw new CommandFailedException(report.failures().stream()
                     .map(failure -> "the phase " + failure.phase() + " failed: " + failure.reason())
@@ -176,7 +176,7 @@ final class BenchCommand implements Runnable {
     private static void reportChaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
         ChaosReport report = outcome.report();
         output.print(report, printed -> printed.lines(outcome.diagnosis()));
-        ReportOutput.write("--html", options.html(), outcome::page);
+        ReportOutput.writeFile("--html", options.html(), outcome::page);
         if (!report.violations().isEmpty()) {
             throw new CommandFailedException("seed " + report.seed() + " " + report.verdict()
                     + (options.keep() ? "" : "; repeat the run with --keep for the logs and the whole history"));

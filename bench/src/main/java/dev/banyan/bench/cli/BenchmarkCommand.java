@@ -55,7 +55,7 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
     }
 
     O options() {
-        return output.checked(options::parsed);
+        return output.validated(options::parsed);
     }
 
     @Override

@@ -38,20 +38,20 @@ final class ConsoleScreen implements Screen {
     }
 
     @Override
-    public boolean unicode() {
-        return console.unicode();
+    public boolean supportsUnicode() {
+        return console.canDrawBoxes();
     }
 
     @Override
     public Meter meter(String task, long totalBytes) {
-        return new ProgressMeter(console.steadyProgress(task, totalBytes, "in total"));
+        return new ProgressMeter(console.progressOrLog(task, totalBytes, "in total"));
     }
 
     private record ProgressMeter(Progress progress) implements Meter {
         @Override
         public void reached(long bytes, int complete, int receivers) {
-            progress.remark(complete + " of " + receivers + " complete");
-            progress.reached(bytes);
+            progress.setRemark(complete + " of " + receivers + " complete");
+            progress.advanceTo(bytes);
         }
 
         @Override

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 final class DemoCommand implements Runnable {
     private final Console console;
     private final Function<OverlaySettings, Overlay> starter;
-    private final RecordOptions<DemoOptions> declared = new RecordOptions<>(DemoOptions.class);
+    private final RecordOptions<DemoOptions> recordOptions = new RecordOptions<>(DemoOptions.class);
 
     @Mixin
     @SuppressWarnings("UnusedVariable") // picocli reads it
-    private final CommandSpec declaration = declared.mixin();
+    private final CommandSpec declaration = recordOptions.mixin();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
@@ -47,7 +47,7 @@ final class DemoCommand implements Runnable {
     public void run() {
         DemoOptions options = options();
         // The demo kills nodes, which makes the ActorSystems of their peers log warnings.
-        LogLevel.expectWarningsOf("org.apache.pekko");
+        LogLevel.suppressWarningsOf("org.apache.pekko");
         DemoOutcome outcome = runDemo(options);
         if (options.json()) {
             console.printJson(outcome.report());
@@ -59,7 +59,7 @@ final class DemoCommand implements Runnable {
 
     private DemoOptions options() {
         try {
-            return declared.parsed();
+            return recordOptions.parsed();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -58,7 +58,7 @@ final class PlanCommand implements Runnable {
     @Option(
             names = "--stripes",
             paramLabel = "K",
-            description = "Number of trees (default: " + ForestSettings.STRIPES + ").")
+            description = "Number of trees (default: " + ForestSettings.DEFAULT_STRIPES + ").")
     private @Nullable Integer stripes;
 
     @Option(
@@ -72,7 +72,7 @@ final class PlanCommand implements Runnable {
             names = "--leave",
             paramLabel = "PART",
             defaultValue = "0%",
-            converter = Percent.class,
+            converter = PercentConverter.class,
             description = "Share of the members that then leave, such as 10%%; the forest is replanned without them.")
     private double leave;
 
@@ -93,7 +93,7 @@ final class PlanCommand implements Runnable {
     }
 
     /** Parses a percentage as a fraction. */
-    static final class Percent implements ITypeConverter<Double> {
+    static final class PercentConverter implements ITypeConverter<Double> {
         private static final String SIGN = "%";
 
         @Override
@@ -112,7 +112,7 @@ final class PlanCommand implements Runnable {
     @Override
     public void run() {
         long begun = System.nanoTime();
-        ForestMetrics figures = output.checked(() -> scenario().run());
+        ForestMetrics figures = output.validated(() -> scenario().run());
         console.note(String.format(Locale.ROOT, "planned in %.1f s", (System.nanoTime() - begun) / SECOND_NANOS));
         output.print(figures, PlanCommand::lines);
     }
@@ -123,7 +123,7 @@ final class PlanCommand implements Runnable {
         Topology topology = topology();
         int sourceMember = source == null
                 ? SourceChoice.median(topology::rttNanos, topology.size())
-                : SourceChoice.at(topology, source);
+                : SourceChoice.memberAt(topology, source);
         return new ForestScenario(topology, sourceMember, limit, leave, seed, settings);
     }
 
@@ -142,7 +142,7 @@ final class PlanCommand implements Runnable {
                 "source   " + f.source(),
                 "children at most " + f.maxChildren() + " per member (limit " + f.limit() + "), in at most "
                         + f.maxInteriorStripes() + " stripe per member",
-                "compact  " + toCompactTree(f.meanDelayToCompactTree(), f.maxDelayToCompactTree(), f.limit()),
+                "compact  " + delayComparison(f.meanDelayToCompactTree(), f.maxDelayToCompactTree(), f.limit()),
                 "backups  " + f.backups() + " of the edges below the first level have a backup parent"));
         for (int s = 0; s < f.perStripe().size(); s++) {
             ForestMetrics.StripeFigures stripe = f.perStripe().get(s);
@@ -155,13 +155,13 @@ final class PlanCommand implements Runnable {
                     + after.lostEdges() + " were lost and " + after.changedEdges() + " changed (" + after.changedShare()
                     + ")");
             lines.add("compact  "
-                    + toCompactTree(after.meanDelayToCompactTree(), after.maxDelayToCompactTree(), f.limit())
+                    + delayComparison(after.meanDelayToCompactTree(), after.maxDelayToCompactTree(), f.limit())
                     + ", after replanning");
         }
         return lines;
     }
 
-    private static String toCompactTree(@Nullable BigDecimal mean, @Nullable BigDecimal max, int fanOut) {
+    private static String delayComparison(@Nullable BigDecimal mean, @Nullable BigDecimal max, int fanOut) {
         return mean == null
                 ? "not compared: all delays are zero"
                 : mean + " (mean), " + max + " (max) times the delay of a Compact Tree of fan-out " + fanOut;

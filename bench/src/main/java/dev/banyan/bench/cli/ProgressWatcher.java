@@ -46,7 +46,7 @@ final class ProgressWatcher implements Watcher, AutoCloseable {
     }
 
     @Override
-    public void doing(int done, int total, String activity) {
+    public void progress(int done, int total, String activity) {
         boolean first = status == null;
         status = task + ": " + done + " of " + total + " done; " + activity;
         if (logTimer == null) {
@@ -59,11 +59,11 @@ final class ProgressWatcher implements Watcher, AutoCloseable {
     private void show(int done, int total, String activity) {
         Progress shown = progress;
         if (shown == null) {
-            shown = console.runProgress(task, total);
+            shown = console.runCountProgress(task, total);
             progress = shown;
         }
-        shown.remark(activity);
-        shown.reached(done);
+        shown.setRemark(activity);
+        shown.advanceTo(done);
     }
 
     @Override

@@ -62,7 +62,7 @@ final class ReportOutput {
      * Runs a step that validates options, and turns a rejection into a usage error. A message such as
      * {@code members must be ...} becomes {@code --members must be ...}.
      */
-    <T> T checked(Supplier<T> step) {
+    <T> T validated(Supplier<T> step) {
         try {
             return step.get();
         } catch (IllegalArgumentException | ArithmeticException e) {
@@ -77,7 +77,7 @@ final class ReportOutput {
      * @param file null if the option is absent; nothing is written then
      * @throws CommandFailedException if the file cannot be written
      */
-    static void write(String option, @Nullable Path file, Supplier<String> content) {
+    static void writeFile(String option, @Nullable Path file, Supplier<String> content) {
         try {
             if (file != null) {
                 Files.writeString(file, content.get());

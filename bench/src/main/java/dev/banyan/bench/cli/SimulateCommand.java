@@ -82,13 +82,13 @@ final class SimulateCommand implements Runnable {
     /** Narada is designed for small groups: its control traffic is quadratic in the number of members. */
     private static final int SWEPT_NARADA_MEMBERS_MAX = 128;
 
-    private static final int COMPARED_BYTES_MAX = 256 << 20;
+    private static final int COMPARE_FILE_BYTES_MAX = 256 << 20;
 
     private static final int CHURN_MEMBERS = 128;
     private static final Duration CHURN_HEARTBEAT = Duration.ofSeconds(5);
     private static final int STORM_MEMBERS = 10_000;
     private static final Duration STORM_TIME = Duration.ofSeconds(60);
-    private static final Duration USUAL_TIME = Duration.ofSeconds(1000);
+    private static final Duration DEFAULT_TIME = Duration.ofSeconds(1000);
     private static final double SECOND_NANOS = 1e9;
     private static final int MEBI_SHIFT = 20;
 
@@ -226,16 +226,16 @@ final class SimulateCommand implements Runnable {
             siteSimulation(sites).run(output);
             return;
         }
-        Optional<Comparison> comparison = Optional.ofNullable(compare).map(this::comparison);
+        Optional<Comparison> comparison = Optional.ofNullable(compare).map(this::loadComparison);
         List<SimulationRun> runs = new ArrayList<>();
-        for (SimulationPlan plan : output.checked(this::plans)) {
+        for (SimulationPlan plan : output.validated(this::plans)) {
             runs.add(simulate(plan));
         }
         List<SimulationMetrics> figures =
                 runs.stream().map(SimulationRun::figures).toList();
         print(figures);
         comparison.ifPresent(c -> c.lines(figures).forEach(output.json() || csv ? console::note : console::print));
-        ReportOutput.write("--html", html, () -> HtmlReport.of(runs, "./" + output.commandLine()));
+        ReportOutput.writeFile("--html", html, () -> HtmlReport.of(runs, "./" + output.commandLine()));
         runs.stream().flatMap(run -> run.broken().stream()).findFirst().ifPresent(why -> {
             throw new CommandFailedException(why);
         });
@@ -243,13 +243,13 @@ final class SimulateCommand implements Runnable {
 
     private SiteSimulation siteSimulation(String layout) {
         output.spec().commandLine().getParseResult().matchedOptions().stream()
-                .filter(option -> !option.inherited() && !SiteSimulation.OPTIONS.contains(option.longestName()))
+                .filter(option -> !option.inherited() && !SiteSimulation.ALLOWED_OPTIONS.contains(option.longestName()))
                 .findFirst()
                 .ifPresent(option -> {
                     throw output.usageError(
                             "--sites and " + option.longestName() + " cannot be combined; omit one of them");
                 });
-        return output.checked(() -> new SiteSimulation(layout, plans().get(0)));
+        return output.validated(() -> new SiteSimulation(layout, plans().get(0)));
     }
 
     private void requireCompatibleOptions() {
@@ -274,7 +274,7 @@ final class SimulateCommand implements Runnable {
             console.printJson(sweep == null ? figures.get(0) : Map.of("runs", figures));
             figures.stream()
                     .filter(f -> f.meanDelayToCompactTree() == null)
-                    .forEach(f -> console.note("Compact Tree " + SimulationText.toCompactTree(f)));
+                    .forEach(f -> console.note("Compact Tree " + SimulationText.delayComparison(f)));
         } else if (sweep == null) {
             SimulationText.lines(figures.get(0)).forEach(console::print);
         } else {
@@ -283,13 +283,13 @@ final class SimulateCommand implements Runnable {
     }
 
     private SimulationRun simulate(SimulationPlan plan) {
-        TreeScenario tree = output.checked(() -> new TreeScenario(plan, world(plan)));
+        TreeScenario tree = output.validated(() -> new TreeScenario(plan, world(plan)));
         long begun = System.nanoTime();
         String which = plan.members() + " members with " + plan.protocol().settingName();
         String task = sweep == null ? "simulating" : "simulating " + which;
         SimulationRun run;
-        try (Progress progress = console.virtualProgress(task, plan.endSeconds())) {
-            run = tree.run(progress::reached);
+        try (Progress progress = console.virtualTimeProgress(task, plan.endSeconds())) {
+            run = tree.run(progress::advanceTo);
         } catch (SimViolation violation) {
             throw new CommandFailedException(String.valueOf(violation.getMessage()), violation);
         } catch (OutOfMemoryError e) {
@@ -306,7 +306,7 @@ final class SimulateCommand implements Runnable {
 
     private List<SimulationPlan> plans() {
         List<Integer> counts = sweep != null ? sweep.members() : List.of(memberCount());
-        Duration time = duration != null ? duration : scenario == Scenario.JOIN_STORM ? STORM_TIME : USUAL_TIME;
+        Duration time = duration != null ? duration : scenario == Scenario.JOIN_STORM ? STORM_TIME : DEFAULT_TIME;
         Duration beat = heartbeat != null ? heartbeat : scenario == Scenario.CHURN ? CHURN_HEARTBEAT : null;
         return counts.stream()
                 .flatMap(count -> protocols(count).stream()
@@ -347,9 +347,9 @@ final class SimulateCommand implements Runnable {
                 : SimulationWorld.ofCities(plan, at);
     }
 
-    private Comparison comparison(Path file) {
+    private Comparison loadComparison(Path file) {
         try {
-            return Comparison.with(TextFile.read(file, COMPARED_BYTES_MAX));
+            return Comparison.with(TextFile.read(file, COMPARE_FILE_BYTES_MAX));
         } catch (IOException | IllegalArgumentException e) {
             throw output.usageError(
                     "--compare must be a file written with --json, was " + file + ": " + ReportOutput.reason(e));

@@ -23,7 +23,7 @@ final class SimulationText {
                 "source   " + f.source(),
                 "fan-out  at most " + f.maxFanOut() + " (limit " + f.fanOut() + ")",
                 "stretch  " + f.stretchP50() + " (p50), " + f.stretchP90() + " (p90), " + f.stretchMax() + " (max)",
-                "compact  " + toCompactTree(f),
+                "compact  " + delayComparison(f),
                 "stress   " + f.stressMean() + " (mean), " + f.stressMax() + " (max) copies per " + stressUnit(f),
                 "copies   " + f.outDegreeMean() + " (mean), " + f.outDegreeMax() + " (max) sent by a relaying member",
                 "control  " + f.controlBytesPerMemberPerSecond() + " bytes per member and second (mean), "
@@ -92,7 +92,7 @@ final class SimulationText {
     }
 
     /** Describes the tree's delays relative to those of a Compact Tree, or the reason why they were not compared. */
-    static String toCompactTree(SimulationMetrics f) {
+    static String delayComparison(SimulationMetrics f) {
         if (f.meanDelayToCompactTree() != null) {
             return f.meanDelayToCompactTree() + " (mean), " + f.maxDelayToCompactTree()
                     + " (max) times the delay of a Compact Tree";

@@ -15,7 +15,8 @@ final class SiteSimulation {
     private static final Pattern LAYOUT = Pattern.compile("([1-9]\\d?)(?:[xX]([1-9]\\d?))?");
 
     /** The options that can be combined with {@code --sites}. */
-    static final Set<String> OPTIONS = Set.of("--sites", "--members", "--seed", "--fan-out", "--protocol", "--json");
+    static final Set<String> ALLOWED_OPTIONS =
+            Set.of("--sites", "--members", "--seed", "--fan-out", "--protocol", "--json");
 
     private final SiteScenario scenario;
 

@@ -13,13 +13,13 @@ final class Deadline {
         this.endNanos = endNanos;
     }
 
-    static Deadline in(Duration total) {
+    static Deadline after(Duration total) {
         return new Deadline(total, System.nanoTime() + total.toNanos());
     }
 
     /** Returns the earlier of this deadline and one that is {@code time} from now. */
     Deadline atMost(Duration time) {
-        return remainingNanos() < time.toNanos() ? this : in(time);
+        return remainingNanos() < time.toNanos() ? this : after(time);
     }
 
     /** Returns the original length of the timeout. */

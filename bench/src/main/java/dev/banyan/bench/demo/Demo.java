@@ -65,7 +65,7 @@ public final class Demo {
         this.settings = settings;
         this.screen = screen;
         this.quietPeriod = quietPeriod;
-        waits = new Waits(Deadline.in(options.timeout()), stallTimeout, screen);
+        waits = new Waits(Deadline.after(options.timeout()), stallTimeout, screen);
     }
 
     /**
@@ -102,12 +102,17 @@ public final class Demo {
         Path file = fileToSend(workspace);
         long fileBytes = sizeOf(file);
         CompletableFuture<String> sha256 = CompletableFuture.supplyAsync(() -> digestOf(file));
-        List<Location> locations = Location.choose(CityTable.standard(), options.nodes(), options.seed());
+        List<Location> locations = Location.choose(CityTable.builtIn(), options.nodes(), options.seed());
         TreeHistory history = new TreeHistory(locations, screen);
-        introduce(file, fileBytes, locations.get(0));
+        printIntroduction(file, fileBytes, locations.get(0));
         DemoSettings nodeSettings = new DemoSettings(settings, locations, options);
         List<DemoNode> nodes = fleet.start(
-                locations, nodeSettings, workspace, waits, screen, node -> follow(node, history, materializer));
+                locations,
+                nodeSettings,
+                workspace,
+                waits,
+                screen,
+                node -> recordTreeEvents(node, history, materializer));
         nodes.subList(1, nodes.size()).forEach(node -> node.group().receiveInto(node.directory()));
         Formation formation = new Formation(history, quietPeriod, waits);
         formation.awaitWholeTree(nodes);
@@ -127,7 +132,7 @@ public final class Demo {
         return outcome;
     }
 
-    private void introduce(Path file, long fileBytes, Location source) {
+    private void printIntroduction(Path file, long fileBytes, Location source) {
         screen.print("Starting " + options.nodes() + " nodes in this JVM, in cities around the world: 1 core node and "
                 + Format.count(options.nodes() - 1, "edge node", "edge nodes") + ".");
         screen.print("Network delays and " + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000
@@ -136,7 +141,7 @@ public final class Demo {
                 source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
     }
 
-    private static void follow(DemoNode node, TreeHistory history, Materializer materializer) {
+    private static void recordTreeEvents(DemoNode node, TreeHistory history, Materializer materializer) {
         node.group()
                 .events()
                 .runForeach(event -> history.addEvent(node.name(), event), materializer)
@@ -150,7 +155,7 @@ public final class Demo {
     private void showTree(String title, List<DemoNode> living) {
         screen.print("");
         screen.print(title);
-        TreePicture.draw(ObservedTree.of(living, waits.deadline()), living, screen.unicode())
+        TreePicture.draw(ObservedTree.of(living, waits.deadline()), living, screen.supportsUnicode())
                 .forEach(screen::print);
         screen.print("");
     }
@@ -159,30 +164,30 @@ public final class Demo {
         return existingFile().map(Demo::sizeOf).orElse(generatedBytes());
     }
 
-    private boolean isLarge() {
+    private boolean hasManyNodes() {
         return options.nodes() > MODULES_NODES_MAX;
     }
 
     private Optional<Path> existingFile() {
-        return options.file().or(() -> isLarge() ? Optional.empty() : modulesOfThisJava());
+        return options.file().or(() -> hasManyNodes() ? Optional.empty() : jdkModulesFile());
     }
 
     private long generatedBytes() {
-        return isLarge() ? LARGE_DEMO_BYTES : GENERATED_BYTES;
+        return hasManyNodes() ? LARGE_DEMO_BYTES : GENERATED_BYTES;
     }
 
     private Path fileToSend(Workspace workspace) {
         return existingFile().orElseGet(() -> {
-            String why = isLarge()
+            String why = hasManyNodes()
                     ? "to save disk space with more than " + MODULES_NODES_MAX + " nodes"
                     : "because this JDK has no lib/modules";
             screen.note("sending " + Format.bytes(generatedBytes()) + " of random data " + why
                     + "; choose a file with --file");
-            return workspace.generate(generatedBytes(), options.seed());
+            return workspace.createRandomFile(generatedBytes(), options.seed());
         });
     }
 
-    private static Optional<Path> modulesOfThisJava() {
+    private static Optional<Path> jdkModulesFile() {
         return Optional.of(Path.of(System.getProperty("java.home"), "lib", "modules"))
                 .filter(Files::isReadable);
     }
@@ -204,7 +209,7 @@ public final class Demo {
 
     private static String digestOf(Path file) {
         try {
-            return Copies.sha256(file);
+            return CopyVerifier.sha256(file);
         } catch (IOException e) {
             throw new DemoException("cannot read " + file + " (" + e + "); specify another with --file", e);
         }

@@ -72,7 +72,7 @@ final class DemoTransfer {
                 Executors.newFixedThreadPool(nodes.size(), new DefaultThreadFactory("demo-kill", true));
         long endNanos;
         try (Screen.Meter meter = screen.meter("sending", fileBytes * (nodes.size() - 1))) {
-            endNanos = watch(transfer.id(), fileBytes, meter, killing);
+            endNanos = pollAndKill(transfer.id(), fileBytes, meter, killing);
         } finally {
             killing.shutdown();
         }
@@ -80,7 +80,7 @@ final class DemoTransfer {
             screen.note("the transfer finished before " + Format.count(kills.remaining(), "kill", "kills")
                     + " could happen; send a larger file with --file");
         }
-        Optional<TransferResult> result = resultOf(transfer);
+        Optional<TransferResult> result = awaitResult(transfer);
         return new Outcome(
                 transfer.id(),
                 Duration.ofNanos(endNanos - startNanos),
@@ -90,7 +90,7 @@ final class DemoTransfer {
                 problems);
     }
 
-    private long watch(String transfer, long fileBytes, Screen.Meter meter, ExecutorService killing) {
+    private long pollAndKill(String transfer, long fileBytes, Screen.Meter meter, ExecutorService killing) {
         Waits.Wait wait = waits.begin();
         long shown = 0;
         while (true) {
@@ -98,7 +98,7 @@ final class DemoTransfer {
             List<TransferStatus> known = receivers.stream()
                     .flatMap(node -> node.statusOf(transfer).stream())
                     .toList();
-            double fraction = fractionOf(known, receivers.size(), fileBytes);
+            double fraction = verifiedFraction(known, receivers.size(), fileBytes);
             shown = Math.max(shown, (long) (fraction * fileBytes * (nodes.size() - 1)));
             long complete =
                     known.stream().filter(s -> s.state() == State.COMPLETE).count();
@@ -108,7 +108,7 @@ final class DemoTransfer {
                 return now;
             }
             if (wait.timedOut(
-                    List.<Object>of(fraction, complete), "receiving the file", incomplete(transfer, receivers))) {
+                    List.<Object>of(fraction, complete), "receiving the file", incompleteNodes(transfer, receivers))) {
                 problems.add("only " + complete + " of " + receivers.size() + " recipients received the file; "
                         + wait.reason());
                 return now;
@@ -121,7 +121,7 @@ final class DemoTransfer {
         }
     }
 
-    private static List<String> incomplete(String transfer, List<DemoNode> receivers) {
+    private static List<String> incompleteNodes(String transfer, List<DemoNode> receivers) {
         return receivers.stream()
                 .filter(node -> node.statusOf(transfer)
                         .filter(status -> status.state() == State.COMPLETE)
@@ -130,7 +130,7 @@ final class DemoTransfer {
                 .toList();
     }
 
-    private static double fractionOf(List<TransferStatus> known, int receivers, long fileBytes) {
+    private static double verifiedFraction(List<TransferStatus> known, int receivers, long fileBytes) {
         long verified = known.stream().mapToLong(TransferStatus::verifiedBytes).sum();
         return receivers == 0 || fileBytes == 0 ? 1 : (double) verified / receivers / fileBytes;
     }
@@ -144,7 +144,7 @@ final class DemoTransfer {
         if (killed.isEmpty()) {
             stretches = tree.stretches();
         }
-        kills.next(tree, livingReceivers()).ifPresent(victim -> {
+        kills.nextVictim(tree, livingReceivers()).ifPresent(victim -> {
             List<String> children =
                     tree.childrenOf(victim.name()).stream().map(DemoNode::city).toList();
             screen.print(
@@ -161,7 +161,7 @@ final class DemoTransfer {
         return children.isEmpty() ? ", a leaf" : ", parent of " + String.join(", ", children);
     }
 
-    private Optional<TransferResult> resultOf(Transfer transfer) {
+    private Optional<TransferResult> awaitResult(Transfer transfer) {
         CompletableFuture<TransferResult> end = transfer.completion().toCompletableFuture();
         Waits.Wait wait = waits.begin();
         while (!end.isDone()) {
@@ -190,7 +190,7 @@ final class DemoTransfer {
                         + (member.detail().isEmpty() ? "" : " (" + member.detail() + ")"))
                 .toList();
         return result.verified() + " of " + result.members().size() + " recipients verified the file"
-                + (missing.isEmpty() ? "" : "; " + Names.some(missing, Names.IN_A_RESULT));
+                + (missing.isEmpty() ? "" : "; " + Names.abbreviate(missing, Names.LISTED_MAX));
     }
 
     private List<DemoNode> living() {

@@ -61,13 +61,13 @@ final class Fleet implements AutoCloseable {
             Consumer<DemoNode> joined) {
         Map<Location, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
         Location sourceLocation = locations.get(0);
-        CompletableFuture<Overlay> sourceStart = startLater(settings.ofSource(sourceLocation));
+        CompletableFuture<Overlay> sourceStart = startAsync(settings.ofSource(sourceLocation));
         awaitAll(Map.of(sourceLocation, sourceStart), "start", "not started", waits);
         Overlay source = sourceStart.join();
         nodes.put(sourceLocation, join(source, sourceLocation, workspace, joined));
         Map<Location, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
         for (Location location : locations.subList(1, locations.size())) {
-            CompletableFuture<Overlay> start = startLater(settings.ofReceiver(location, source.dataAddress()));
+            CompletableFuture<Overlay> start = startAsync(settings.ofReceiver(location, source.dataAddress()));
             starts.put(location, start);
             nodes.put(location, start.thenCompose(overlay -> join(overlay, location, workspace, joined)));
         }
@@ -77,7 +77,7 @@ final class Fleet implements AutoCloseable {
         return nodes.values().stream().map(CompletableFuture::join).toList();
     }
 
-    private CompletableFuture<Overlay> startLater(OverlaySettings settings) {
+    private CompletableFuture<Overlay> startAsync(OverlaySettings settings) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     if (closed) {
@@ -102,7 +102,7 @@ final class Fleet implements AutoCloseable {
 
     private static CompletableFuture<DemoNode> join(
             Overlay overlay, Location location, Workspace workspace, Consumer<DemoNode> joined) {
-        Path directory = workspace.directoryOf(location.node());
+        Path directory = workspace.createDirectoryFor(location.node());
         return overlay.join(GROUP).toCompletableFuture().thenApply(group -> {
             DemoNode node = new DemoNode(location, overlay, group, directory);
             joined.accept(node);
@@ -116,7 +116,7 @@ final class Fleet implements AutoCloseable {
         Waits.Wait wait = waits.begin();
         for (List<String> pending = pending(steps, step); !pending.isEmpty(); pending = pending(steps, step)) {
             if (wait.timedOut(pending, pendingState, pending)) {
-                throw new DemoException(wait.failure(pendingState, pending));
+                throw new DemoException(wait.timeoutMessage(pendingState, pending));
             }
             wait.pause(POLL_INTERVAL);
         }
@@ -145,7 +145,7 @@ final class Fleet implements AutoCloseable {
     /** Stops all nodes concurrently. They do not leave gracefully, because no peer remains. Idempotent. */
     @Override
     public void close() {
-        List<Overlay> running = endStarting();
+        List<Overlay> running = closeAndListNodes();
         ExecutorService crashing =
                 Executors.newFixedThreadPool(Math.max(1, running.size()), new DefaultThreadFactory("demo-stop", true));
         awaitQuietly(
@@ -156,7 +156,7 @@ final class Fleet implements AutoCloseable {
         crashing.shutdownNow();
     }
 
-    private List<Overlay> endStarting() {
+    private List<Overlay> closeAndListNodes() {
         synchronized (overlays) {
             closed = true;
             starting.shutdownNow();

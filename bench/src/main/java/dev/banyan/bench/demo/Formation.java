@@ -31,9 +31,9 @@ final class Formation {
      */
     void awaitWholeTree(List<DemoNode> nodes) {
         Waits.Wait wait = waits.begin();
-        for (List<String> missing = missing(nodes); !missing.isEmpty(); missing = missing(nodes)) {
+        for (List<String> missing = unattached(nodes); !missing.isEmpty(); missing = unattached(nodes)) {
             if (wait.timedOut(List.<Object>of(missing, history.changes()), NOT_ATTACHED, missing)) {
-                throw new DemoException(wait.failure(NOT_ATTACHED, missing));
+                throw new DemoException(wait.timeoutMessage(NOT_ATTACHED, missing));
             }
             wait.pause(POLL_INTERVAL);
         }
@@ -54,22 +54,23 @@ final class Formation {
                 !unrepaired.isEmpty();
                 unrepaired = unrepaired(survivors)) {
             if (wait.timedOut(List.<Object>of(unrepaired, history.changes()), NOT_ATTACHED, unrepaired)) {
-                return List.of(wait.failure(NOT_ATTACHED + " at the end of the transfer,", unrepaired));
+                return List.of(wait.timeoutMessage(NOT_ATTACHED + " at the end of the transfer,", unrepaired));
             }
             wait.pause(POLL_INTERVAL);
         }
         return List.of();
     }
 
-    private List<String> missing(List<DemoNode> nodes) {
-        return names(ObservedTree.of(nodes, waits.deadline()).missing());
+    private List<String> unattached(List<DemoNode> nodes) {
+        return names(ObservedTree.of(nodes, waits.deadline()).unattachedNodes());
     }
 
     private List<String> unrepaired(List<DemoNode> survivors) {
         ObservedTree tree = ObservedTree.of(survivors, waits.deadline());
         return names(survivors.stream()
-                .filter(node ->
-                        tree.snapshotOf(node.name()).filter(history::agreesWith).isEmpty())
+                .filter(node -> tree.snapshotOf(node.name())
+                        .filter(history::confirmsAttached)
+                        .isEmpty())
                 .toList());
     }
 

@@ -9,28 +9,28 @@ import java.util.random.RandomGenerator;
 
 /** Chooses which nodes the demo kills, and at which points of the transfer. */
 final class KillPlan {
-    private static final double FIRST = 0.2;
-    private static final double LAST = 0.8;
+    private static final double FIRST_FRACTION = 0.2;
+    private static final double LAST_FRACTION = 0.8;
 
-    private final List<Double> points = new ArrayList<>();
+    private final List<Double> killFractions = new ArrayList<>();
     private final RandomGenerator random;
     private int done;
 
     /** @param kills the number of kills, which are evenly spread between 20 % and 80 % of the transfer */
     KillPlan(int kills, long seed) {
         for (int i = 0; i < kills; i++) {
-            points.add(FIRST + (LAST - FIRST) * (i + 0.5) / kills);
+            killFractions.add(FIRST_FRACTION + (LAST_FRACTION - FIRST_FRACTION) * (i + 0.5) / kills);
         }
         random = new SplittableRandom(seed);
     }
 
     /** Returns whether the next kill is due at this fraction of the transfer. */
     boolean due(double fraction) {
-        return remaining() > 0 && fraction >= points.get(done);
+        return remaining() > 0 && fraction >= killFractions.get(done);
     }
 
     int remaining() {
-        return points.size() - done;
+        return killFractions.size() - done;
     }
 
     /**
@@ -40,7 +40,7 @@ final class KillPlan {
      * @param receivers the living receivers
      * @return empty if no receiver is alive
      */
-    Optional<DemoNode> next(ObservedTree tree, List<DemoNode> receivers) {
+    Optional<DemoNode> nextVictim(ObservedTree tree, List<DemoNode> receivers) {
         done++;
         List<DemoNode> interior = receivers.stream()
                 .filter(node -> !node.name().equals(tree.source()))

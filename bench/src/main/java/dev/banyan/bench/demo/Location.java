@@ -61,7 +61,7 @@ record Location(String node, String label, City city) {
 
     /** Returns the emulated one-way delay to another location. */
     long delayNanos(Location other) {
-        return city.equals(other.city) ? 0 : city.guessRttNanos(other.city) / 2;
+        return city.equals(other.city) ? 0 : city.estimateRttNanos(other.city) / 2;
     }
 
     private static double distanceToNearest(List<Location> locations, City city) {

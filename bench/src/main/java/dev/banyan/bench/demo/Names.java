@@ -6,12 +6,12 @@ import java.util.List;
 /** Abbreviates lists of nodes for messages. */
 final class Names {
     /** The most names to list in an error message or a result. */
-    static final int IN_A_RESULT = 8;
+    static final int LISTED_MAX = 8;
 
     private Names() {}
 
     /** Joins the names. A list of more than {@code max} is cut to that many items, as in {@code a, b and 7 more}. */
-    static String some(List<String> names, int max) {
+    static String abbreviate(List<String> names, int max) {
         return NameList.abbreviated(names, names.size() <= max ? max : max - 1);
     }
 }

@@ -77,7 +77,7 @@ final class ObservedTree {
     }
 
     /** Returns the living nodes that are not attached below the source, or are unknown to the source, in start order. */
-    List<DemoNode> missing() {
+    List<DemoNode> unattachedNodes() {
         Set<String> known = new TreeSet<>();
         snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> known.add(member.name())));
         return nodes.values().stream().filter(node -> !isAttached(node, known)).toList();

@@ -12,12 +12,12 @@ final class OtherPrograms {
 
     /** Starts the first measurement interval. */
     OtherPrograms() {
-        share();
+        cpuShare();
     }
 
     /** Returns the fraction of all CPUs that other processes have used since the previous call, 0 to 1; 0 if it is unknown. */
-    double share() {
-        return available ? Counters.share() : 0;
+    double cpuShare() {
+        return available ? Counters.cpuShare() : 0;
     }
 
     /** A separate class, so that it is loaded only if the module is present. */
@@ -25,7 +25,7 @@ final class OtherPrograms {
         private static final OperatingSystemMXBean SYSTEM =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
-        static double share() {
+        static double cpuShare() {
             double all = SYSTEM.getCpuLoad();
             double own = SYSTEM.getProcessCpuLoad();
             return all < 0 || own < 0 ? 0 : Math.max(0, all - own);

@@ -21,7 +21,7 @@ public interface Screen {
     void note(String line);
 
     /** Whether {@link #print} shows characters beyond ASCII. */
-    boolean unicode();
+    boolean supportsUnicode();
 
     /** Starts a progress indicator. At most one is open at a time. */
     Meter meter(String task, long totalBytes);

@@ -21,9 +21,9 @@ final class TreeHistory {
     private final Map<String, String> cities = new TreeMap<>();
     private final Map<String, NodeState> states = new TreeMap<>();
     private final Map<String, Instant> deaths = new TreeMap<>();
-    private boolean counting;
+    private boolean countingRepairs;
     private int childrenMax;
-    private long missed;
+    private long missedEvents;
     private long changes;
     private long lastChangeNanos = System.nanoTime();
 
@@ -40,7 +40,7 @@ final class TreeHistory {
         private OverlayEvent.@Nullable Orphaned orphanedEvent;
         private int orphaned;
         private int reattached;
-        private Duration slowest = Duration.ZERO;
+        private Duration slowestRepair = Duration.ZERO;
     }
 
     TreeHistory(Iterable<Location> locations, Screen screen) {
@@ -53,11 +53,11 @@ final class TreeHistory {
 
     /** Resets the counts of orphans and re-attachments, and starts counting. */
     synchronized void startCounting() {
-        counting = true;
+        countingRepairs = true;
         states.values().forEach(state -> {
             state.orphaned = 0;
             state.reattached = 0;
-            state.slowest = Duration.ZERO;
+            state.slowestRepair = Duration.ZERO;
         });
     }
 
@@ -101,19 +101,19 @@ final class TreeHistory {
         } else if (event instanceof OverlayEvent.ParentChanged changed) {
             parentChanged(node, state, changed);
         } else if (event instanceof OverlayEvent.Missed gap) {
-            missed += gap.count();
+            missedEvents += gap.count();
         }
     }
 
     /** Records the failure of a node's event stream, which counts as a missed event unless the node was killed. */
     synchronized void streamFailed(String node) {
-        missed += deaths.containsKey(node) ? 0 : 1;
+        missedEvents += deaths.containsKey(node) ? 0 : 1;
     }
 
     private void lostParent(NodeState state, OverlayEvent.Orphaned orphaned) {
         if (state.orphanedEvent == null) {
             state.orphanedEvent = orphaned;
-            state.orphaned += counting ? 1 : 0;
+            state.orphaned += countingRepairs ? 1 : 0;
         }
         changed();
     }
@@ -136,14 +136,15 @@ final class TreeHistory {
         Duration since = former.flatMap(parent -> Optional.ofNullable(deaths.get(parent)))
                 .map(death -> nonNegative(Duration.between(death, changed.at())))
                 .orElse(changed.detached());
-        if (counting) {
+        if (countingRepairs) {
             state.reattached++;
-            state.slowest = state.slowest.compareTo(since) < 0 ? since : state.slowest;
+            state.slowestRepair = state.slowestRepair.compareTo(since) < 0 ? since : state.slowestRepair;
         }
-        screen.print(Screen.Tone.GOOD, line(node, former, changed, since));
+        screen.print(Screen.Tone.GOOD, repairMessage(node, former, changed, since));
     }
 
-    private String line(String node, Optional<String> former, OverlayEvent.ParentChanged changed, Duration since) {
+    private String repairMessage(
+            String node, Optional<String> former, OverlayEvent.ParentChanged changed, Duration since) {
         String loss = cityOf(node) + " lost its parent"
                 + former.map(parent -> " " + cityOf(parent)).orElse("");
         if (changed.to().isPresent() && changed.to().equals(changed.from())) {
@@ -189,12 +190,14 @@ final class TreeHistory {
 
     /** The duration of the longest repair that {@link #reattachments} counts. */
     synchronized Duration slowestReattachment() {
-        return living().map(state -> state.slowest).max(Duration::compareTo).orElse(Duration.ZERO);
+        return living().map(state -> state.slowestRepair)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
     }
 
     /** The number of events dropped because this JVM was too slow. If it is positive, the other counts may be too low. */
-    synchronized long missed() {
-        return missed;
+    synchronized long missedEvents() {
+        return missedEvents;
     }
 
     /** The number of times that any node has lost or changed its parent. */
@@ -207,12 +210,12 @@ final class TreeHistory {
     }
 
     /** Returns whether the node has a living parent or is the root, and the recorded events agree with its snapshot. */
-    synchronized boolean agreesWith(TreeSnapshot snapshot) {
+    synchronized boolean confirmsAttached(TreeSnapshot snapshot) {
         NodeState state = stateOf(snapshot.self());
         return state.orphanedEvent == null
                 && snapshot.attached()
                 && snapshot.parent().filter(deaths::containsKey).isEmpty()
-                && (missed > 0 || snapshot.parent().equals(Optional.ofNullable(state.parent)));
+                && (missedEvents > 0 || snapshot.parent().equals(Optional.ofNullable(state.parent)));
     }
 
     private Stream<NodeState> living() {

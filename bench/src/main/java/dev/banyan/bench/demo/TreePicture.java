@@ -50,7 +50,7 @@ final class TreePicture {
                     + " hops from the source");
         }
         if (!disconnected.isEmpty()) {
-            text.add("not connected to the source: " + Names.some(disconnected, Names.IN_A_RESULT));
+            text.add("not connected to the source: " + Names.abbreviate(disconnected, Names.LISTED_MAX));
         }
         return text;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Verifies the copies on disk, and prints the result of the demo. */
 final class Verdict {
-    private static final int DIGEST_SHOWN = 12;
+    private static final int DIGEST_CHARS = 12;
 
     private final DemoOptions options;
     private final List<DemoNode> nodes;
@@ -37,16 +37,17 @@ final class Verdict {
     DemoOutcome verify(
             DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
-        Map<String, String> faults = Copies.faults(copies(survivors, delivery.transfer(), file), sha256);
+        Map<String, String> faults =
+                CopyVerifier.findDefects(expectedPaths(survivors, delivery.transfer(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
         problems.addAll(unrepaired);
         survivors.stream()
                 .filter(node -> faults.containsKey(node.name()))
-                .limit(Names.IN_A_RESULT)
-                .forEach(node ->
-                        problems.add(node.city() + " " + faults.get(node.name()) + reason(node, delivery.transfer())));
-        if (faults.size() > Names.IN_A_RESULT) {
-            problems.add(Format.count(faults.size() - Names.IN_A_RESULT, "more survivor has", "more survivors have")
+                .limit(Names.LISTED_MAX)
+                .forEach(node -> problems.add(
+                        node.city() + " " + faults.get(node.name()) + describeStatus(node, delivery.transfer())));
+        if (faults.size() > Names.LISTED_MAX) {
+            problems.add(Format.count(faults.size() - Names.LISTED_MAX, "more survivor has", "more survivors have")
                     + " no correct copy");
         }
         DemoReport report = report(delivery, survivors, survivors.size() - faults.size(), fileBytes);
@@ -55,7 +56,7 @@ final class Verdict {
     }
 
     /** Returns the expected path of each survivor's file. The source has the original. */
-    private Map<String, Path> copies(List<DemoNode> survivors, String transfer, Path file) {
+    private Map<String, Path> expectedPaths(List<DemoNode> survivors, String transfer, Path file) {
         Map<String, Path> copies = new LinkedHashMap<>();
         for (DemoNode node : survivors) {
             String name = node.statusOf(transfer)
@@ -67,7 +68,7 @@ final class Verdict {
         return copies;
     }
 
-    private static String reason(DemoNode node, String transfer) {
+    private static String describeStatus(DemoNode node, String transfer) {
         return node.statusOf(transfer)
                 .map(s -> "; it reports " + s.state() + " with " + Format.bytes(s.verifiedBytes())
                         + (s.detail().isEmpty() ? "" : ", " + s.detail()))
@@ -113,7 +114,7 @@ final class Verdict {
     private void printResult(DemoReport report, DemoTransfer.Outcome delivery, String sha256, List<String> problems) {
         delivery.result()
                 .ifPresent(result -> screen.print(Screen.Tone.FAINT, "Source: " + DemoTransfer.summary(result, nodes)));
-        screen.print(Screen.Tone.FAINT, repairs(report));
+        screen.print(Screen.Tone.FAINT, repairSummary(report));
         screen.print(
                 Screen.Tone.FAINT,
                 "Longest stall of a survivor: " + report.longestStallMillis() + " ms; largest fan-out: "
@@ -122,16 +123,16 @@ final class Verdict {
                 Screen.Tone.FAINT,
                 "Delay along the tree: " + Format.decimal(report.stretchP50(), 2) + " times the direct delay (median), "
                         + Format.decimal(report.stretchP90(), 2) + " times (p90)");
-        if (history.missed() > 0) {
-            screen.note(
-                    history.missed() + " events were missed, so the counts of orphans and re-attachments are too low");
+        if (history.missedEvents() > 0) {
+            screen.note(history.missedEvents()
+                    + " events were missed, so the counts of orphans and re-attachments are too low");
         }
         problems.forEach(problem -> screen.print(Screen.Tone.BAD, problem));
         boolean good = problems.isEmpty() && report.verified() == report.survivors();
         screen.print(good ? Screen.Tone.GOOD : Screen.Tone.BAD, summary(report, sha256));
     }
 
-    private String repairs(DemoReport report) {
+    private String repairSummary(DemoReport report) {
         if (report.orphans() == 0 && report.reattachments() == 0) {
             return "Repair: not needed; no node lost its parent";
         }
@@ -143,7 +144,7 @@ final class Verdict {
 
     private static String summary(DemoReport report, String sha256) {
         return report.verified() + " of " + report.survivors() + " survivors have the file (SHA-256 "
-                + sha256.substring(0, DIGEST_SHOWN) + "... verified), " + report.killed() + " killed; "
+                + sha256.substring(0, DIGEST_CHARS) + "... verified), " + report.killed() + " killed; "
                 + Format.bytes(report.fileBytes()) + " in " + Format.seconds(report.seconds()) + "; the source sent "
                 + Format.decimal(report.sourceCopies(), 1) + " copies";
     }

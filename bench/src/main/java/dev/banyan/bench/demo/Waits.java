@@ -38,10 +38,10 @@ final class Waits {
 
     /** @param deadline the deadline of the whole demo, which ends all waits */
     Waits(Deadline deadline, Duration stallTimeout, Screen screen) {
-        this(deadline, stallTimeout, screen, System::nanoTime, new OtherPrograms()::share);
+        this(deadline, stallTimeout, screen, System::nanoTime, new OtherPrograms()::cpuShare);
     }
 
-    /** @param othersShare see {@link OtherPrograms#share} */
+    /** @param othersShare see {@link OtherPrograms#cpuShare} */
     Waits(Deadline deadline, Duration stallTimeout, Screen screen, LongSupplier nanoTime, DoubleSupplier othersShare) {
         this.deadline = deadline;
         this.stallTimeout = stallTimeout;
@@ -87,24 +87,24 @@ final class Waits {
             if (!timedOut && polledNanos - notedNanos >= NOTE_INTERVAL.toNanos()) {
                 notedNanos = polledNanos;
                 double others = othersShare.getAsDouble();
-                screen.note("still " + pendingState + ": " + Names.some(nodes, NAMED_MAX)
-                        + (others < BUSY_SHARE ? "" : "; " + busy(others) + ", which slows the demo down"));
+                screen.note("still " + pendingState + ": " + Names.abbreviate(nodes, NAMED_MAX)
+                        + (others < BUSY_SHARE ? "" : "; " + describeLoad(others) + ", which slows the demo down"));
             }
             return timedOut;
         }
 
         /** Returns the message for a wait that has timed out: the pending nodes and the {@link #reason}. */
-        String failure(String pendingState, List<String> nodes) {
+        String timeoutMessage(String pendingState, List<String> nodes) {
             return pendingState + " after "
                     + Duration.ofNanos(polledNanos - beginNanos).toSeconds() + " s: "
-                    + Names.some(nodes, Names.IN_A_RESULT) + "; "
+                    + Names.abbreviate(nodes, Names.LISTED_MAX) + "; "
                     + reason();
         }
 
         /** Returns the cause of the timeout, with advice. */
         String reason() {
             double others = othersShare.getAsDouble();
-            String load = others < BUSY_SHARE ? "" : "; " + busy(others);
+            String load = others < BUSY_SHARE ? "" : "; " + describeLoad(others);
             if (deadline.passed()) {
                 boolean atMaximum = deadline.total().compareTo(DemoOptions.TIMEOUT_MAX) >= 0;
                 return "the demo timed out after " + deadline.total().toSeconds() + " s (--timeout)" + load + "; use "
@@ -121,7 +121,7 @@ final class Waits {
             deadline.pause(time);
         }
 
-        private String busy(double others) {
+        private String describeLoad(double others) {
             return "other programs use " + Format.percent(others) + " of this machine's CPU";
         }
     }

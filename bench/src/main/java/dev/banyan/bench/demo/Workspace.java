@@ -67,7 +67,7 @@ final class Workspace implements AutoCloseable {
         return directory.root();
     }
 
-    Path directoryOf(String node) {
+    Path createDirectoryFor(String node) {
         try {
             return Files.createDirectory(root().resolve(node));
         } catch (IOException e) {
@@ -76,7 +76,7 @@ final class Workspace implements AutoCloseable {
     }
 
     /** Creates a file of random bytes that depend only on the seed. */
-    Path generate(long bytes, long seed) {
+    Path createRandomFile(long bytes, long seed) {
         Path file = root().resolve("random.bin");
         RandomGenerator random = new SplittableRandom(seed);
         byte[] block = new byte[WRITE_BYTES];

@@ -55,7 +55,7 @@ record AppBuild(Path jar, OciImage image) {
     }
 
     private static byte[] fatJar(long sizeBytes, byte[] changed, Instant time) throws IOException {
-        Classes classes = new Classes();
+        JdkClasses classes = new JdkClasses();
         ByteArrayOutputStream jar = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(jar)) {
             long halfOwnBytes = (long) (sizeBytes * OWN_SHARE / 2);
@@ -87,11 +87,11 @@ record AppBuild(Path jar, OciImage image) {
     }
 
     /** The classes of the running JDK in a fixed order. When they run out, they are reused with every byte incremented. */
-    private static final class Classes {
+    private static final class JdkClasses {
         private final List<Path> files;
         private int next;
 
-        Classes() throws IOException {
+        JdkClasses() throws IOException {
             try (Stream<Path> all =
                     Files.walk(FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules"))) {
                 files = all.filter(file -> file.toString().endsWith(".class"))

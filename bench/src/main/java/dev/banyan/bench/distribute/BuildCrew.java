@@ -36,7 +36,7 @@ final class BuildCrew extends GroupCrew implements BuildGroup {
     public void verify(AppBuild build) {
         for (int host = 1; host < hosts.size(); host++) {
             if (method.preloads()) {
-                Path cache = state(host).resolve("content");
+                Path cache = stateDirectory(host).resolve("content");
                 Stream.of(build.image().manifest(), build.image().config(), build.layer())
                         .forEach(blob ->
                                 RandomFile.requireIdentical(blob, cache.resolve(StoredName.of(OciImage.digest(blob)))));

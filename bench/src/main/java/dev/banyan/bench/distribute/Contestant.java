@@ -31,26 +31,26 @@ public enum Contestant {
     /** BitTorrent with libtorrent. */
     LIBTORRENT(SwarmCrew::new);
 
-    private final BiFunction<Contestant, Crew.Testbed, Crew<?>> crews;
+    private final BiFunction<Contestant, Crew.Testbed, Crew<?>> crewFactory;
 
-    Contestant(BiFunction<Contestant, Crew.Testbed, Crew<?>> crews) {
-        this.crews = crews;
+    Contestant(BiFunction<Contestant, Crew.Testbed, Crew<?>> crewFactory) {
+        this.crewFactory = crewFactory;
     }
 
     /** Starts a source and this many recipients. */
     Crew<?> start(Crew.Testbed testbed, int members) {
-        return crews.apply(this, testbed).start(members);
+        return crewFactory.apply(this, testbed).start(members);
     }
 
     /** Returns the default contestants, including the BitTorrent clients that are installed. */
-    public static List<Contestant> usual() {
+    public static List<Contestant> defaults() {
         List<Contestant> usual = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
         Stream.of(ARIA2, LIBTORRENT).filter(SwarmHost::isInstalled).forEach(usual::add);
         return usual;
     }
 
     /** Returns the missing program and how to install it; empty if the system can run. */
-    Optional<String> obstacle() {
+    Optional<String> missingProgram() {
         String missing = switch (this) {
             case ARIA2 -> "aria2c is not on the PATH; install it (Debian, Ubuntu: apt-get install aria2)";
             case LIBTORRENT ->
@@ -66,12 +66,12 @@ public enum Contestant {
     }
 
     /** Whether the contestant's processes embed Banyan nodes. */
-    public boolean isBanyan() {
+    public boolean isEmbedded() {
         return this == BANYAN || this == EDGE || this == EDGE_TLS;
     }
 
     /** Whether {@code --kill} applies to this contestant. */
-    public boolean runsWithKills() {
+    public boolean supportsKills() {
         return this == BANYAN || this == EDGE;
     }
 

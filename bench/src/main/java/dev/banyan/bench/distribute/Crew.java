@@ -45,7 +45,7 @@ abstract class Crew<H extends Crew.Recipient> {
     final List<Worker<H>> hosts = new ArrayList<>();
     final Path root;
     private final Harness harness;
-    private int sent;
+    private int sentFiles;
 
     Crew(Contestant contestant, Testbed testbed) {
         this.contestant = contestant;
@@ -83,7 +83,7 @@ abstract class Crew<H extends Crew.Recipient> {
     /** @param suffix keeps the name of a restarted worker unique */
     final Worker<H> startWorker(int host, String suffix, Worker.Factory<H> factory) {
         return harness.startWorker(
-                contestant.label() + "-" + host + suffix, Jvm.asNode().on(network.on(host)), factory);
+                contestant.label() + "-" + host + suffix, Jvm.asNode().on(network.runner(host)), factory);
     }
 
     /** Returns the directory in which a host receives files. */
@@ -91,7 +91,7 @@ abstract class Crew<H extends Crew.Recipient> {
         return root.resolve(Integer.toString(host));
     }
 
-    final Path state(int host) {
+    final Path stateDirectory(int host) {
         return root.resolve("state-" + host);
     }
 
@@ -112,7 +112,7 @@ abstract class Crew<H extends Crew.Recipient> {
         int settled = 0;
         for (int run = 1; run <= turnsMax && settled < settledTurns; run++) {
             onTurn.accept(run);
-            settled = turn(file, bytes).settled() ? settled + 1 : 0;
+            settled = measureTurn(file, bytes).settled() ? settled + 1 : 0;
         }
     }
 
@@ -125,17 +125,17 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /** Sends a file, waits until all recipients have it, and verifies and removes the copies. */
-    DistributeTurn turn(Path file, long bytes) {
-        Path named = nextName(file);
+    DistributeTurn measureTurn(Path file, long bytes) {
+        Path named = linkUnderNewName(file);
 
         long uplinkBefore = network.sentBytes(0);
-        List<Long> enteredBefore = network.enteredBytes();
+        List<Long> enteredBefore = network.siteIngressBytes();
         List<Reading<Boolean>> before = WarmUp.readings(hosts);
         List<Double> seconds = awaitArrivals(receivers(), named, send(named));
         long uplink = network.sentBytes(0) - uplinkBefore;
-        List<Long> entered = network.enteredBytes();
+        List<Long> entered = network.siteIngressBytes();
         List<Reading<Boolean>> after = WarmUp.readings(hosts);
-        clear(file, named);
+        verifyAndDelete(file, named);
         return new DistributeTurn(
                 seconds,
                 (double) uplink / bytes,
@@ -148,7 +148,7 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the link {@code named}. */
-    final void clear(Path file, Path named) {
+    final void verifyAndDelete(Path file, Path named) {
         for (int i = 1; i < hosts.size(); i++) {
             Path copy = directory(i).resolve(named.getFileName());
             RandomFile.requireIdentical(file, copy);
@@ -165,8 +165,8 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /** Links the file under a new name, because recipients would not receive the same name again. */
-    final Path nextName(Path file) {
-        Path name = root.resolve("file-" + ++sent);
+    final Path linkUnderNewName(Path file) {
+        Path name = root.resolve("file-" + ++sentFiles);
         try {
             Files.createLink(name, file);
             return name;

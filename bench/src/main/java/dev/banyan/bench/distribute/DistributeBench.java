@@ -50,22 +50,24 @@ public final class DistributeBench {
             for (Contestant contestant : options.contestants()) {
                 Crew<?> crew = startCrew(contestant, hosts, harness);
                 List<DistributeTurn> fresh = new ArrayList<>();
-                for (int run = 0; (contestant.isBanyan() || contestant.isStandalone()) && run < options.runs(); run++) {
+                for (int run = 0;
+                        (contestant.isEmbedded() || contestant.isStandalone()) && run < options.runs();
+                        run++) {
                     if (run > 0) {
                         crew.end();
                         crew = startCrew(contestant, hosts, harness);
                     }
-                    watcher.doing(
+                    watcher.progress(
                             runsBefore(contestant), totalRuns(), contestant.label() + ", fresh nodes " + (run + 1));
-                    fresh.add(crew.turn(file, options.sizeBytes()));
+                    fresh.add(crew.measureTurn(file, options.sizeBytes()));
                 }
                 freshTurns.put(contestant, contestant.isStandalone() ? List.of() : fresh);
                 turns.put(
                         contestant,
-                        contestant.isStandalone() || (contestant.isBanyan() && options.warmUpsMax() == 0)
+                        contestant.isStandalone() || (contestant.isEmbedded() && options.warmUpsMax() == 0)
                                 ? fresh
-                                : turns(contestant, crew, file));
-                if (crew instanceof GroupCrew group && contestant.runsWithKills() && options.killed() > 0) {
+                                : warmTurns(contestant, crew, file));
+                if (crew instanceof GroupCrew group && contestant.supportsKills() && options.killed() > 0) {
                     killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
                 }
                 crew.end();
@@ -75,7 +77,7 @@ public final class DistributeBench {
     }
 
     private Crew<?> startCrew(Contestant contestant, BenchHosts network, Harness harness) {
-        watcher.doing(
+        watcher.progress(
                 runsBefore(contestant),
                 totalRuns(),
                 contestant.label() + ": starting " + (options.members() + 1) + " processes");
@@ -90,14 +92,14 @@ public final class DistributeBench {
         return options.contestants().size() * options.runs();
     }
 
-    private List<DistributeTurn> turns(Contestant contestant, Crew<?> crew, Path file) {
+    private List<DistributeTurn> warmTurns(Contestant contestant, Crew<?> crew, Path file) {
         int before = runsBefore(contestant);
         int totalRuns = totalRuns();
         warmUp(crew, file, before, contestant.label());
         List<DistributeTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
-            watcher.doing(before + run, totalRuns, contestant.label());
-            turns.add(crew.turn(file, options.sizeBytes()));
+            watcher.progress(before + run, totalRuns, contestant.label());
+            turns.add(crew.measureTurn(file, options.sizeBytes()));
         }
         return turns;
     }
@@ -108,7 +110,7 @@ public final class DistributeBench {
                 options.sizeBytes(),
                 options.warmUpsMax(),
                 SETTLED_TURNS,
-                run -> watcher.doing(done, totalRuns(), label + ", warm-up " + run));
+                run -> watcher.progress(done, totalRuns(), label + ", warm-up " + run));
     }
 
     /**
@@ -116,7 +118,7 @@ public final class DistributeBench {
      * before the next run: with 16 recipients, three cold JVMs added as much time as the kills did.
      */
     private List<KillTurn> killTurns(GroupCrew crew, List<DistributeTurn> undisturbed, Path file) {
-        double seconds = DistributeReport.middle(undisturbed, DistributeTurn::secondsOfLast)
+        double seconds = DistributeReport.medianRun(undisturbed, DistributeTurn::secondsOfLast)
                 .secondsOfLast();
         Duration after = Duration.ofNanos((long) (seconds / 2 * 1e9));
         List<KillTurn> turns = new ArrayList<>();
@@ -126,7 +128,7 @@ public final class DistributeBench {
             if (run > 0) {
                 warmUp(crew, file, done, label);
             }
-            watcher.doing(done, totalRuns(), label);
+            watcher.progress(done, totalRuns(), label);
             int first = run * options.killed();
             List<Integer> killed = IntStream.range(first, first + options.killed())
                     .mapToObj(i -> 1 + i % options.members())

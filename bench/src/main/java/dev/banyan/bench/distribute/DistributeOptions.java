@@ -140,7 +140,7 @@ public record DistributeOptions(
     public DistributeOptions {
         if (contestantLabels.isEmpty()) {
             contestantLabels =
-                    Contestant.usual().stream().map(Contestant::label).toList();
+                    Contestant.defaults().stream().map(Contestant::label).toList();
         }
         List<Contestant> contestants =
                 contestantLabels.stream().map(Contestant::of).toList();
@@ -154,7 +154,7 @@ public record DistributeOptions(
             throw new IllegalArgumentException("--sites and --slow-quarter cannot be combined; omit one of them");
         }
         for (Contestant contestant : contestants) {
-            contestant.obstacle().ifPresent(problem -> {
+            contestant.missingProgram().ifPresent(problem -> {
                 throw new IllegalArgumentException(
                         "--contestants includes " + contestant.label() + ", but " + problem + " or omit it");
             });
@@ -162,7 +162,7 @@ public record DistributeOptions(
         if (contestants.contains(Contestant.BASELINE) != baseline.isPresent()) {
             throw new IllegalArgumentException("--baseline and the contestant 'baseline' require each other");
         }
-        if (killed > 0 && contestants.stream().noneMatch(Contestant::runsWithKills)) {
+        if (killed > 0 && contestants.stream().noneMatch(Contestant::supportsKills)) {
             throw new IllegalArgumentException("--kill requires banyan or edge in --contestants");
         }
         if (slowQuarter && members < QUARTER) {
@@ -245,9 +245,9 @@ public record DistributeOptions(
         if (contestant.isStandalone()) {
             return (INSTALL_SECONDS * (members + 1) + turn) * runs;
         }
-        int warmUps = Math.min(contestant.isBanyan() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, warmUpsMax);
-        double freshRuns = contestant.isBanyan() ? START_SECONDS * (runs - 1) + (warmUps == 0 ? 0 : turn * runs) : 0;
-        double killRuns = contestant.runsWithKills() && killed > 0 ? runs * KILL_RUN_SECONDS : 0;
+        int warmUps = Math.min(contestant.isEmbedded() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, warmUpsMax);
+        double freshRuns = contestant.isEmbedded() ? START_SECONDS * (runs - 1) + (warmUps == 0 ? 0 : turn * runs) : 0;
+        double killRuns = contestant.supportsKills() && killed > 0 ? runs * KILL_RUN_SECONDS : 0;
         return START_SECONDS + turn * (warmUps + runs) + freshRuns + killRuns;
     }
 }

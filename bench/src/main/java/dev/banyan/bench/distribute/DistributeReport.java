@@ -49,7 +49,7 @@ public record DistributeReport(
     }
 
     /**
-     * The {@linkplain DistributeTurn figures} of one contestant's {@linkplain #middle median run}.
+     * The {@linkplain DistributeTurn figures} of one contestant's {@linkplain #medianRun median run}.
      *
      * @param seconds until the last recipient had the file
      * @param secondsP50 until half of the recipients had the file
@@ -70,13 +70,13 @@ public record DistributeReport(
             double secondsMin,
             double secondsMax,
             int runs,
-            @Nullable Part fast,
-            @Nullable Part slow,
+            @Nullable SpeedGroup fast,
+            @Nullable SpeedGroup slow,
             @Nullable Crossings crossings,
             @Nullable Figures fresh) {
         static Figures of(List<DistributeTurn> turns, List<DistributeTurn> fresh, DistributeOptions options) {
             Summary last = Summary.of(turns, DistributeTurn::secondsOfLast, DIGITS);
-            DistributeTurn middle = middle(turns, DistributeTurn::secondsOfLast);
+            DistributeTurn middle = medianRun(turns, DistributeTurn::secondsOfLast);
             int slow = options.slowMembers();
             int fast = options.members() - slow;
             return new Figures(
@@ -88,8 +88,10 @@ public record DistributeReport(
                     last.min(),
                     last.max(),
                     turns.size(),
-                    slow == 0 ? null : Part.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
-                    slow == 0 ? null : Part.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
+                    slow == 0 ? null : SpeedGroup.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
+                    slow == 0
+                            ? null
+                            : SpeedGroup.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
                     options.sites() > 1 ? Crossings.of(middle.siteCopies(), options) : null,
                     fresh.isEmpty() ? null : of(fresh, List.of(), options));
         }
@@ -121,9 +123,9 @@ public record DistributeReport(
     }
 
     /** The time until the last of a group of equally fast recipients had the file, and its lower bound. */
-    public record Part(double seconds, double boundSeconds, double ratioToBound) {
-        static Part of(double seconds, double boundSeconds) {
-            return new Part(
+    public record SpeedGroup(double seconds, double boundSeconds, double ratioToBound) {
+        static SpeedGroup of(double seconds, double boundSeconds) {
+            return new SpeedGroup(
                     Summary.round(seconds, DIGITS),
                     Summary.round(boundSeconds, DIGITS),
                     Summary.round(seconds / boundSeconds, DIGITS));
@@ -147,7 +149,7 @@ public record DistributeReport(
             double ratioToUndisturbed,
             double refetchedMost) {
         static Killed of(int members, List<KillTurn> turns, double undisturbedSeconds) {
-            double seconds = middle(turns, KillTurn::secondsOfLast).secondsOfLast();
+            double seconds = medianRun(turns, KillTurn::secondsOfLast).secondsOfLast();
             Summary last = Summary.of(turns, KillTurn::secondsOfLast, DIGITS);
             return new Killed(
                     members,
@@ -167,7 +169,7 @@ public record DistributeReport(
     }
 
     /** Returns the run with the median time; for an even number, the faster of the middle two. */
-    static <T> T middle(List<T> turns, ToDoubleFunction<T> secondsOfLast) {
+    static <T> T medianRun(List<T> turns, ToDoubleFunction<T> secondsOfLast) {
         return turns.stream()
                 .sorted(Comparator.comparingDouble(secondsOfLast))
                 .toList()
@@ -263,7 +265,7 @@ public record DistributeReport(
                 + Format.decimal(deaths.refetchedMost(), 3) + " times their missing bytes";
     }
 
-    private static String text(Part part) {
+    private static String text(SpeedGroup part) {
         return Format.decimal(part.seconds(), 2) + " s, " + Format.decimal(part.ratioToBound(), 3)
                 + " times their lower bound";
     }

@@ -15,7 +15,7 @@ interface Distributor {
     long send(Path file);
 
     /** Returns the path of a recipient's copy; empty until the tool reports the copy as complete. Does not block. */
-    Optional<Path> copy(int host);
+    Optional<Path> completedCopy(int host);
 
     /** Returns the share of the received payload, 0 to 1, that the recipients already had; empty if the tool does not count it. */
     default Optional<Double> duplicateShare() {
@@ -41,7 +41,7 @@ interface Distributor {
             }
 
             @Override
-            public Optional<Path> copy(int host) {
+            public Optional<Path> completedCopy(int host) {
                 return Optional.of(copies.get(host - 1))
                         .filter(CompletableFuture::isDone)
                         .map(copy -> Await.result(copy, "the transfer", Duration.ZERO));

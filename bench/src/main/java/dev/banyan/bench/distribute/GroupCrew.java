@@ -25,7 +25,7 @@ class GroupCrew extends Crew<GroupHost> {
 
     private final boolean chain;
     private @Nullable Certificates authority;
-    private Map<String, Object> recipientRole = Map.of();
+    private Map<String, Object> joinSettings = Map.of();
     private int hostCount;
     private int restarts;
 
@@ -45,7 +45,7 @@ class GroupCrew extends Crew<GroupHost> {
         authority = contestant == Contestant.EDGE_TLS ? new Certificates(directory(0)) : null;
         hosts.add(startNode(0, ""));
         source().run(GroupHost::join);
-        recipientRole = contestant == Contestant.BANYAN
+        joinSettings = contestant == Contestant.BANYAN
                 ? Map.of(
                         "banyan.seed-nodes",
                         List.of(source().<String>call(
@@ -70,14 +70,14 @@ class GroupCrew extends Crew<GroupHost> {
                 this::missingHosts,
                 List::isEmpty,
                 missing -> "the tree is incomplete after " + TREE_TIMEOUT.toSeconds() + " s: the root does not list "
-                        + missing.stream().map(StandaloneGroup::name).toList() + "; "
-                        + StandaloneGroup.name(missing.get(0)) + " reports " + tree(missing.get(0)));
+                        + missing.stream().map(StandaloneGroup::nodeName).toList() + "; "
+                        + StandaloneGroup.nodeName(missing.get(0)) + " reports " + tree(missing.get(0)));
     }
 
     private List<Integer> missingHosts() {
         Set<String> listed = tree(0).parents().keySet();
         return IntStream.range(1, hosts.size())
-                .filter(host -> !listed.contains(StandaloneGroup.name(host)))
+                .filter(host -> !listed.contains(StandaloneGroup.nodeName(host)))
                 .boxed()
                 .toList();
     }
@@ -87,18 +87,18 @@ class GroupCrew extends Crew<GroupHost> {
     }
 
     private Worker<GroupHost> startNode(int host, String suffix) {
-        String name = StandaloneGroup.name(host);
+        String name = StandaloneGroup.nodeName(host);
         Map<String, Object> settings = settings(host);
         return startWorker(host, suffix, () -> new GroupHost(name, settings));
     }
 
     Map<String, Object> settings(int host) {
-        Map<String, Object> settings = new TreeMap<>(recipientRole);
+        Map<String, Object> settings = new TreeMap<>(joinSettings);
         settings.putAll(
                 authority == null
                         ? Map.of("banyan.security.insecure", "on")
-                        : authority.issue(StandaloneGroup.name(host)));
-        settings.put("banyan.state-directory", state(host).toString());
+                        : authority.issue(StandaloneGroup.nodeName(host)));
+        settings.put("banyan.state-directory", stateDirectory(host).toString());
         settings.put("banyan.control.host", network.address(host));
         settings.put("banyan.link.host", network.address(host));
         settings.put("banyan.tree.root-preference", host == 0 ? 1 : 0);
@@ -121,12 +121,12 @@ class GroupCrew extends Crew<GroupHost> {
     /** Nodes keep the file of a transfer open for late members, so deleting the file frees its memory only after cancellation. */
     @Override
     void endTransfer() {
-        source().run(GroupHost::cancel);
+        source().run(GroupHost::cancelTransfer);
     }
 
-    /** Like {@link #turn}, but kills some hosts after a delay, and restarts them when all others have the file. */
+    /** Like {@link #measureTurn}, but kills some hosts after a delay, and restarts them when all others have the file. */
     KillTurn killTurn(Path file, List<Integer> killed, Duration delay) {
-        Path named = nextName(file);
+        Path named = linkUnderNewName(file);
         long startNanos = send(named);
         Pause.of(delay);
         killed.forEach(host -> hosts.get(host).process().kill());
@@ -140,15 +140,15 @@ class GroupCrew extends Crew<GroupHost> {
             hosts.get(host).run(GroupHost::join);
         }
         List<Double> refetched = killed.stream()
-                .map(host -> refetched(hosts.get(host), String.valueOf(named.getFileName())))
+                .map(host -> awaitRefetchRatio(hosts.get(host), String.valueOf(named.getFileName())))
                 .toList();
         awaitTree();
-        clear(file, named);
+        verifyAndDelete(file, named);
         return new KillTurn(seconds, refetched);
     }
 
     /** Waits until a restarted node has the file, and returns the bytes that it received divided by those that it lacked. */
-    private static double refetched(Worker<GroupHost> worker, String name) {
+    private static double awaitRefetchRatio(Worker<GroupHost> worker, String name) {
         GroupHost.Progress progress = Await.value(
                 TRANSFER_TIMEOUT,
                 POLL_INTERVAL,

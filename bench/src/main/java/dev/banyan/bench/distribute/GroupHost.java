@@ -22,7 +22,7 @@ final class GroupHost implements Crew.Recipient {
     final EmbeddedNode node;
     final BuildSource builds;
     private final Map<String, CompletableFuture<Long>> arrivals = new ConcurrentHashMap<>();
-    private @Nullable Transfer sent;
+    private @Nullable Transfer lastTransfer;
 
     GroupHost(String name, Map<String, Object> settings) {
         node = new EmbeddedNode(name, settings);
@@ -42,12 +42,12 @@ final class GroupHost implements Crew.Recipient {
     /** Starts a transfer, and returns the {@link System#nanoTime} of its start. */
     long send(Path file) {
         long startNanos = System.nanoTime();
-        sent = node.group().send(file);
+        lastTransfer = node.group().send(file);
         return startNanos;
     }
 
-    void cancel() {
-        Objects.requireNonNull(sent).cancel("measured");
+    void cancelTransfer() {
+        Objects.requireNonNull(lastTransfer).cancel("measured");
     }
 
     Progress progress(String name) {

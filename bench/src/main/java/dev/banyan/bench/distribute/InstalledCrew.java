@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** Standalone nodes as {@code banyan init} and {@code banyan join} set them up: with TLS, signatures and default settings. */
 final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
     /** A pause before the transfer, so that the CPU load of the nodes' start-up does not affect the measurement. */
-    private static final Duration SETTLE = Duration.ofSeconds(5);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
 
     /** The hosts of a site share an address, so each has its own ports. */
     private static final int FIRST_PORT = 7360;
@@ -33,32 +33,32 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
 
     @Override
     Path directory(int host) {
-        return launcher(host, List.of()).received();
+        return launcher(host, List.of()).receivedDirectory();
     }
 
     @Override
     void startHosts(int count) {
         install(0, List.of("init"));
         source().run(host -> host.awaitTree(1));
-        String token = Shell.run(launcher(0, network.on(0)).command("token", "create", "--quiet"))
+        String token = Shell.run(launcher(0, network.runner(0)).command("token", "create", "--quiet"))
                 .strip();
         IntStream.range(1, count).forEach(host -> install(host, List.of("join", token)));
         source().run(host -> host.awaitTree(count));
-        Pause.of(SETTLE);
+        Pause.of(SETTLE_TIME);
     }
 
     private void install(int host, List<String> command) {
         String address = network.address(host) + ":" + (FIRST_PORT + PORT_STEP * host);
         List<String> labels =
                 network.site(host).map(site -> "site=" + site).stream().toList();
-        Shell.run(launcher(host, network.on(host)).enrolCommand(command, address, labels));
+        Shell.run(launcher(host, network.runner(host)).enrolCommand(command, address, labels));
         // The worker is already in the host's namespace, so the command that starts its node needs no prefix.
         NodeLauncher local = launcher(host, List.of());
         hosts.add(startWorker(host, () -> new InstalledHost(local)));
     }
 
     private NodeLauncher launcher(int host, List<String> runner) {
-        return new NodeLauncher(StandaloneGroup.name(host), installation, runner, state(host));
+        return new NodeLauncher(StandaloneGroup.nodeName(host), installation, runner, stateDirectory(host));
     }
 
     @Override
@@ -94,7 +94,7 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
 
         @Override
         public long awaitFile(String name) {
-            Path copy = node.launcher().received().resolve(name);
+            Path copy = node.launcher().receivedDirectory().resolve(name);
             node.process()
                     .await(
                             "did not receive " + copy,

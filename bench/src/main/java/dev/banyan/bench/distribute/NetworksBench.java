@@ -35,7 +35,7 @@ public final class NetworksBench {
     private static final int BANYAN_LIMIT_FACTOR = 10;
 
     /** A pause before the transfer, so that the CPU load of the processes' start-up does not affect the measurement. */
-    private static final Duration SETTLE = Duration.ofSeconds(2);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     private final NetworksOptions options;
     private final Watcher watcher;
@@ -64,7 +64,7 @@ public final class NetworksBench {
                 ? List.of(options.tools())
                 : options.tools().stream().map(List::of).toList();
         for (NetworkShape shape : options.shapes()) {
-            watcher.doing(networks.size(), options.shapes().size(), shape.name());
+            watcher.progress(networks.size(), options.shapes().size(), shape.name());
             Map<Tool, Result> results = new ConcurrentHashMap<>();
             batches.forEach(tools -> measureTogether(shape, tools, results));
             Map<String, Result> byLabel = new LinkedHashMap<>();
@@ -110,8 +110,8 @@ public final class NetworksBench {
             Distributor distributor = start(tool, shape.hosts().size(), network, harness);
             starting.countDown();
             starting.await();
-            Pause.of(SETTLE);
-            double boundSeconds = shape.boundSeconds();
+            Pause.of(SETTLE_TIME);
+            double boundSeconds = shape.lowerBoundSeconds();
             Result result = new TimedTransfer(shape, network, distributor)
                     .run(file, () -> limitSeconds(tool, boundSeconds, results));
             results.put(tool, result);
@@ -122,7 +122,7 @@ public final class NetworksBench {
     }
 
     private Distributor start(Tool tool, int hostCount, ShapedNetwork network, Harness harness) {
-        if (tool.isPeer()) {
+        if (tool.isThirdParty()) {
             return Distributor.of(Contestant.of(tool.label()).start(new Crew.Testbed(network, harness), hostCount - 1));
         }
         List<Installation> installations = IntStream.range(0, hostCount)
@@ -134,11 +134,11 @@ public final class NetworksBench {
     /** Returns a tool's time limit. Other systems get at least Banyan's time, so that one that is stopped is known to be slower. */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
         double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();
-        if (!tool.isPeer()) {
+        if (!tool.isThirdParty()) {
             return banyanLimit;
         }
         return options.tools().stream()
-                .filter(other -> !other.isPeer())
+                .filter(other -> !other.isThirdParty())
                 .map(other -> Optional.ofNullable(results.get(other))
                         .map(Result::seconds)
                         .orElse(banyanLimit))

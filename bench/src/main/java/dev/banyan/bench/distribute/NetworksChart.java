@@ -99,13 +99,13 @@ public final class NetworksChart {
         Caption caption = caption(network);
         text(MARGIN, firstRow, BOLD, caption.name());
         text(MARGIN, firstRow + ROW_HEIGHT, MUTED, caption.links());
-        text(MARGIN, firstRow + 2 * ROW_HEIGHT, MUTED, file(network));
+        text(MARGIN, firstRow + 2 * ROW_HEIGHT, MUTED, describeFile(network));
         int row = firstRow;
         for (Map.Entry<String, Result> entry : network.results().entrySet()) {
             drawBar(Tool.of(entry.getKey()), entry.getValue(), row);
             row += ROW_HEIGHT;
         }
-        int boundX = BARS_LEFT + length(network.boundSeconds());
+        int boundX = BARS_LEFT + barLength(network.boundSeconds());
         line(boundX, firstRow - 4, boundX, row + 1, BOUND_STYLE);
         return Math.max(row, firstRow + CAPTION_ROWS * ROW_HEIGHT) + GAP - 2;
     }
@@ -113,7 +113,7 @@ public final class NetworksChart {
     private void drawBar(Tool tool, Result result, int row) {
         Series series = series(tool);
         String weight = tool == Tool.BANYAN ? BOLD : "";
-        int length = length(result.seconds());
+        int length = barLength(result.seconds());
         text(BARS_LEFT - GAP, row, RIGHT_ALIGNED + weight, series.name());
         shapes.add(String.format(
                 Locale.ROOT,
@@ -123,13 +123,13 @@ public final class NetworksChart {
                 length,
                 BAR_HEIGHT,
                 series.colour()));
-        text(BARS_LEFT + length + GAP, row, weight, time(result));
+        text(BARS_LEFT + length + GAP, row, weight, formatTime(result));
         if (result.unreliable()) {
             text(BARS_LEFT + 2, row, " font-size=\"11\"", "unreliable");
         }
     }
 
-    private int length(double seconds) {
+    private int barLength(double seconds) {
         return (int) Math.round(seconds * pixelsPerSecond);
     }
 
@@ -146,14 +146,14 @@ public final class NetworksChart {
     /** Returns one network's results as text, for screen readers. */
     private static String describe(Network network) {
         return network.results().entrySet().stream()
-                .map(entry -> series(Tool.of(entry.getKey())).name() + " " + time(entry.getValue()))
+                .map(entry -> series(Tool.of(entry.getKey())).name() + " " + formatTime(entry.getValue()))
                 .collect(Collectors.joining(
                         ", ",
                         caption(network).name() + ": ",
                         "; lower bound " + Format.seconds(network.boundSeconds()) + "."));
     }
 
-    static String time(Result result) {
+    static String formatTime(Result result) {
         return (result.over() ? "over " : "") + Format.seconds(result.seconds());
     }
 
@@ -192,7 +192,7 @@ public final class NetworksChart {
         };
     }
 
-    private static String file(Network network) {
+    private static String describeFile(Network network) {
         return mega(network.fileBytes()) + " MB to " + (network.hosts().size() - 1) + " recipients";
     }
 

@@ -127,7 +127,7 @@ public record NetworksOptions(
         }
 
         /** Returns whether this tool is not a build of Banyan. */
-        public boolean isPeer() {
+        public boolean isThirdParty() {
             return this == ARIA2 || this == STAR;
         }
 
@@ -182,34 +182,34 @@ public record NetworksOptions(
     /** Returns the named networks, followed by the random ones. */
     List<NetworkShape> shapes() {
         Stream<NetworkShape> named = shapeNames.isEmpty() && randomCount == 0
-                ? NetworkShape.named().stream()
+                ? NetworkShape.predefined().stream()
                 : shapeNames.stream().map(NetworksOptions::named);
-        return Stream.concat(named, IntStream.range(0, randomCount).mapToObj(i -> random(firstSeed + i)))
+        return Stream.concat(named, IntStream.range(0, randomCount).mapToObj(i -> randomShape(firstSeed + i)))
                 .map(shape -> sizeBytes == null ? shape : shape.withFileBytes(sizeBytes))
                 .toList();
     }
 
-    private NetworkShape random(long seed) {
+    private NetworkShape randomShape(long seed) {
         int hostCount = RANDOM_HOST_COUNTS.get(Math.floorMod(seed, RANDOM_HOST_COUNTS.size()));
         return changing ? NetworkShape.randomChanging(seed, hostCount) : NetworkShape.random(seed, hostCount);
     }
 
     private static NetworkShape named(String name) {
         List<String> names =
-                NetworkShape.named().stream().map(NetworkShape::name).toList();
+                NetworkShape.predefined().stream().map(NetworkShape::name).toList();
         if (!names.contains(name)) {
             throw new IllegalArgumentException(
                     "--shapes must be chosen from " + String.join(", ", names) + ", was " + name);
         }
-        return NetworkShape.named().get(names.indexOf(name));
+        return NetworkShape.predefined().get(names.indexOf(name));
     }
 
     @Override
     public Duration expectedTime() {
         int tools = tools().size();
         return BenchOptions.ofSeconds(shapes().stream()
-                .mapToDouble(shape ->
-                        START_SECONDS * tools + USUAL_RATIO_TO_BOUND * shape.boundSeconds() * (concurrent ? 1 : tools))
+                .mapToDouble(shape -> START_SECONDS * tools
+                        + USUAL_RATIO_TO_BOUND * shape.lowerBoundSeconds() * (concurrent ? 1 : tools))
                 .sum());
     }
 }

@@ -45,7 +45,7 @@ public record NetworksReport(
                             host.delay().toNanos() / 1e6))
                     .toList();
             return new Network(
-                    shape.name(), hosts, shape.loss(), shape.fileBytes(), round(shape.boundSeconds()), results);
+                    shape.name(), hosts, shape.loss(), shape.fileBytes(), round(shape.lowerBoundSeconds()), results);
         }
     }
 
@@ -112,7 +112,7 @@ public record NetworksReport(
             List<Result> own = results(networks, tool);
             Map<String, Double> worst = new LinkedHashMap<>();
             for (Tool other : tools) {
-                if (!tool.isPeer() && other.compareTo(tool) > 0) {
+                if (!tool.isThirdParty() && other.compareTo(tool) > 0) {
                     List<Result> theirs = results(networks, other);
                     for (int i = 0; i < own.size(); i++) {
                         worst.merge(
@@ -149,7 +149,7 @@ public record NetworksReport(
     /** Returns the report as text. */
     public List<String> lines() {
         record Row(String name, double boundSeconds, Result result) {
-            String atLeast(double value, int digits) {
+            String formatFigure(double value, int digits) {
                 return (result.over ? "over " : "") + Format.decimal(value, digits);
             }
         }
@@ -159,9 +159,9 @@ public record NetworksReport(
         List<String> lines = new FigureTable<>(rows)
                 .text("", Row::name)
                 .decimal("bound s", 1, Row::boundSeconds)
-                .figure("last s", row -> row.atLeast(row.result.seconds, 1))
-                .figure("to bound", row -> row.atLeast(row.result.ratioToBound, 2))
-                .figure("source copies", row -> row.atLeast(row.result.sourceCopies, 2))
+                .figure("last s", row -> row.formatFigure(row.result.seconds, 1))
+                .figure("to bound", row -> row.formatFigure(row.result.ratioToBound, 2))
+                .figure("source copies", row -> row.formatFigure(row.result.sourceCopies, 2))
                 .figure("duplicates", row -> percent(row.result.duplicateShare))
                 .figure("CPU busy", row -> percent(row.result.cpuBusyShare))
                 .lines();

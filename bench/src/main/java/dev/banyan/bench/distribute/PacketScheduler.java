@@ -24,12 +24,12 @@ final class PacketScheduler<P> {
     private static final int QUEUE_BYTES_MIN = 16 * 1024;
 
     /** The access link of a host, with its one-way delay. */
-    record Access(Rates rates, long delayNanos) {}
+    record AccessLink(Rates rates, long delayNanos) {}
 
     /** @param queued whether the packet has entered the receiver's downlink, so that it arrives at {@code dueNanos} */
     private record InFlight<P>(long dueNanos, int to, int bytes, boolean queued, P packet) {}
 
-    private final List<Access> hosts;
+    private final List<AccessLink> hosts;
     private final double loss;
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<Link> uplinks = new ArrayList<>();
@@ -39,11 +39,12 @@ final class PacketScheduler<P> {
     private final Queue<InFlight<P>> inFlight = new PriorityQueue<>(Comparator.comparingLong(InFlight::dueNanos));
 
     /** @param loss the probability that a packet is lost */
-    PacketScheduler(List<Access> hosts, double loss) {
+    PacketScheduler(List<AccessLink> hosts, double loss) {
         this.hosts = List.copyOf(hosts);
         this.loss = loss;
-        long farthestNanos = hosts.stream().mapToLong(Access::delayNanos).max().orElse(0);
-        for (Access host : hosts) {
+        long farthestNanos =
+                hosts.stream().mapToLong(AccessLink::delayNanos).max().orElse(0);
+        for (AccessLink host : hosts) {
             long queueNanos = Math.max(QUEUE_NANOS_MIN, 2 * (host.delayNanos() + farthestNanos));
             uplinks.add(new Link(host.rates().uplinkBitsPerSecond(), queueNanos));
             downlinks.add(new Link(host.rates().downlinkBitsPerSecond(), queueNanos));

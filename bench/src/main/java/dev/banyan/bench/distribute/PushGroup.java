@@ -56,7 +56,7 @@ final class PushGroup implements BuildGroup {
         settings.put("banyan.bulk.patch", patches ? "auto" : "never");
         hosts.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
         if (host > 0) {
-            settings.put("banyan.deploy.from", List.of(StandaloneGroup.name(0)));
+            settings.put("banyan.deploy.from", List.of(StandaloneGroup.nodeName(0)));
             settings.put("banyan.mirror.port", mirrorPorts.get(host - 1));
         }
         return settings;
@@ -70,7 +70,7 @@ final class PushGroup implements BuildGroup {
             throw new BenchException("the push reported no savings: " + report);
         }
         long patchBytes = 0;
-        for (JsonNode transfer : nodes.admin(0).json("/v1/transfers").path("transfers")) {
+        for (JsonNode transfer : nodes.admin(0).getJson("/v1/transfers").path("transfers")) {
             if (transfer.path("fileName").asText().startsWith(BuildSource.PATCH_PREFIX)) {
                 patchBytes += transfer.path("fileBytes").asLong();
             }
@@ -91,13 +91,13 @@ final class PushGroup implements BuildGroup {
 
     private void pull(int host, String path, Path original) {
         String url = "http://127.0.0.1:" + mirrorPorts.get(host - 1) + "/v2/" + REPOSITORY + "/" + path;
-        Shell.run(hosts.on(host), "curl", "-q", "-sS", "--noproxy", "*", "--fail", "--output", pulled, url);
+        Shell.run(hosts.runner(host), "curl", "-q", "-sS", "--noproxy", "*", "--fail", "--output", pulled, url);
         RandomFile.requireIdentical(original, pulled);
     }
 
     @Override
     public long crossSiteBytes(int host) {
-        Matcher metric = CROSS_SITE_BYTES.matcher(nodes.admin(host).text("/metrics", null));
+        Matcher metric = CROSS_SITE_BYTES.matcher(nodes.admin(host).sendForText("/metrics", null));
         if (!metric.find()) {
             throw new BenchException("the node has no metric for the bytes from other sites");
         }

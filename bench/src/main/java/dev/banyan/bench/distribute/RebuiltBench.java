@@ -58,7 +58,7 @@ public final class RebuiltBench {
      * @throws BenchException if a transfer fails or a copy differs from its original
      */
     public static RebuiltReport run(RebuiltOptions options, Watcher watcher) {
-        watcher.doing(0, options.runs() * options.contestants().size(), "generating two builds");
+        watcher.progress(0, options.runs() * options.contestants().size(), "generating two builds");
         try (HostNetwork links = options.rate()
                         .map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO))
                         .orElse(null);
@@ -79,21 +79,22 @@ public final class RebuiltBench {
         for (int done = 0; done < total; done++) {
             Method method =
                     options.contestants().get(done % options.contestants().size());
-            watcher.doing(done, total, method.label());
+            watcher.progress(done, total, method.label());
             try (Harness harness = new Harness()) {
                 Run run = switch (method) {
-                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> measureBanyan(embedded(method, harness));
+                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER ->
+                        measureBanyan(startEmbedded(method, harness));
                     case PUSH_AUTO, PUSH_NEVER ->
                         measureBanyan(new PushGroup(method.patches(), options.members(), hosts, harness));
-                    case PULL -> pull(harness);
-                    case RSYNC -> rsync(harness);
+                    case PULL -> measurePull(harness);
+                    case RSYNC -> measureRsync(harness);
                 };
                 runs.computeIfAbsent(method, absent -> new ArrayList<>()).add(run);
             }
         }
         List<Row> rows = new ArrayList<>();
         runs.forEach((method, all) -> {
-            Run middle = DistributeReport.middle(all, Run::seconds);
+            Run middle = DistributeReport.medianRun(all, Run::seconds);
             Summary seconds = Summary.of(all, Run::seconds, DIGITS);
             rows.add(new Row(method.label(), seconds, middle.bytesPerMember(), middle.patch(), middle.siteCopies()));
         });
@@ -107,7 +108,7 @@ public final class RebuiltBench {
                 Machine.current());
     }
 
-    private BuildGroup embedded(Method method, Harness harness) {
+    private BuildGroup startEmbedded(Method method, Harness harness) {
         BuildCrew crew = new BuildCrew(method, new Crew.Testbed(hosts, harness));
         crew.start(options.members());
         return crew;
@@ -146,14 +147,15 @@ public final class RebuiltBench {
     }
 
     /** Times a plain TCP copy of the layer to each member, which is a lower bound for a pull from a registry. */
-    private Run pull(Harness harness) throws IOException {
+    private Run measurePull(Harness harness) throws IOException {
         Crew<?> crew = Contestant.STAR.start(new Crew.Testbed(hosts, harness), options.members());
         long startBytes = receivedBytes();
-        double seconds = crew.turn(second.layer(), Files.size(second.layer())).secondsOfLast();
+        double seconds =
+                crew.measureTurn(second.layer(), Files.size(second.layer())).secondsOfLast();
         return new Run(seconds, bytesPerMemberSince(startBytes), null, null);
     }
 
-    private Run rsync(Harness harness) throws IOException {
+    private Run measureRsync(Harness harness) throws IOException {
         List<Path> copies = new ArrayList<>();
         for (int member = 1; member <= options.members(); member++) {
             copies.add(Files.copy(first.jar(), harness.scratch().resolve(member + ".jar")));

@@ -33,22 +33,22 @@ public final class ReceiveBench {
         try (Harness harness = new Harness()) {
             Path file = harness.scratch().resolve("file");
             RandomFile.write(file, options.sizeBytes());
-            Crew<?> banyan = crew(Contestant.BANYAN, harness);
-            Crew<?> nio = crew(Contestant.HASHING_CHAIN, harness);
+            Crew<?> banyan = startCrew(Contestant.BANYAN, harness);
+            Crew<?> nio = startCrew(Contestant.HASHING_CHAIN, harness);
             warmUp("banyan", banyan, file);
             warmUp("nio", nio, file);
             List<DistributeTurn> banyanTurns = new ArrayList<>();
             List<DistributeTurn> nioTurns = new ArrayList<>();
             for (int round = 0; round < options.rounds(); round++) {
                 progress(round, "round " + (round + 1));
-                banyanTurns.add(banyan.turn(file, options.sizeBytes()));
-                nioTurns.add(nio.turn(file, options.sizeBytes()));
+                banyanTurns.add(banyan.measureTurn(file, options.sizeBytes()));
+                nioTurns.add(nio.measureTurn(file, options.sizeBytes()));
             }
             return ReceiveReport.of(options, banyanTurns, nioTurns);
         }
     }
 
-    private Crew<?> crew(Contestant contestant, Harness harness) {
+    private Crew<?> startCrew(Contestant contestant, Harness harness) {
         progress(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
         Crew.Testbed testbed = new Crew.Testbed(BenchHosts.LOOPBACK, harness);
         return contestant == Contestant.BANYAN
@@ -66,6 +66,6 @@ public final class ReceiveBench {
     }
 
     private void progress(int done, String what) {
-        watcher.doing(done, options.rounds(), what);
+        watcher.progress(done, options.rounds(), what);
     }
 }

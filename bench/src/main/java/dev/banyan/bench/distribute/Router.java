@@ -32,14 +32,14 @@ final class Router {
     // Offsets in a datagram, which starts with 8 bytes of VXLAN header and 14 of Ethernet header.
     private static final int DESTINATION_MAC_LAST = 13;
     private static final int ETHER_TYPE = 20;
-    private static final int IP = 22;
-    private static final int PROTOCOL = IP + 9;
-    private static final int ADDRESSES = IP + 12;
-    private static final int SOURCE_LAST = IP + 15;
-    private static final int DESTINATION_LAST = IP + 19;
-    private static final int TRANSPORT = IP + 20;
-    private static final int TCP_CHECKSUM = TRANSPORT + 16;
-    private static final int UDP_CHECKSUM = TRANSPORT + 6;
+    private static final int IP_OFFSET = 22;
+    private static final int PROTOCOL = IP_OFFSET + 9;
+    private static final int ADDRESSES = IP_OFFSET + 12;
+    private static final int SOURCE_LAST = IP_OFFSET + 15;
+    private static final int DESTINATION_LAST = IP_OFFSET + 19;
+    private static final int TRANSPORT_OFFSET = IP_OFFSET + 20;
+    private static final int TCP_CHECKSUM = TRANSPORT_OFFSET + 16;
+    private static final int UDP_CHECKSUM = TRANSPORT_OFFSET + 6;
 
     private static final int IPV4 = 0x0800;
     private static final int TCP = 6;
@@ -49,7 +49,7 @@ final class Router {
      * @param address where the router listens
      * @param endpoints the address of each host's end of the tunnel
      */
-    record Setup(String address, List<String> endpoints, List<PacketScheduler.Access> hosts, double loss) {}
+    record Setup(String address, List<String> endpoints, List<PacketScheduler.AccessLink> hosts, double loss) {}
 
     /**
      * @param sentBytes IP bytes by host, since the start
@@ -77,7 +77,7 @@ final class Router {
                 .bind(new InetSocketAddress(setup.address(), PORT));
         Selector selector = Selector.open();
         channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-        forwarder = Parallel.daemon("router", () -> {
+        forwarder = Parallel.startDaemon("router", () -> {
             while (true) {
                 if (forwardBatch(channel)) {
                     LockSupport.parkNanos(TICK_NANOS);
@@ -126,14 +126,18 @@ final class Router {
             channel.send(buffer.clear().put(packet).flip(), endpoints.get(packet[DESTINATION_LAST] - 1));
         }
         for (int i = 0; i < BATCH_PACKETS_MAX && channel.receive(buffer.clear()) != null; i++) {
-            if (buffer.flip().limit() > TRANSPORT
+            if (buffer.flip().limit() > TRANSPORT_OFFSET
                     && buffer.getShort(ETHER_TYPE) == IPV4
                     && isHost(buffer.get(SOURCE_LAST))
                     && isHost(buffer.get(DESTINATION_LAST))) {
                 byte[] packet = new byte[buffer.limit()];
                 buffer.get(packet);
                 scheduler.send(
-                        nowNanos, packet[SOURCE_LAST] - 1, packet[DESTINATION_LAST] - 1, packet.length - IP, packet);
+                        nowNanos,
+                        packet[SOURCE_LAST] - 1,
+                        packet[DESTINATION_LAST] - 1,
+                        packet.length - IP_OFFSET,
+                        packet);
             }
         }
         return !scheduler.isIdle();
@@ -151,7 +155,7 @@ final class Router {
             return;
         }
         packet.putShort(field, (short) 0).position(ADDRESSES);
-        long sum = (long) protocol + packet.limit() - TRANSPORT;
+        long sum = (long) protocol + packet.limit() - TRANSPORT_OFFSET;
         while (packet.remaining() >= Integer.BYTES) {
             sum += Integer.toUnsignedLong(packet.getInt());
         }

@@ -67,6 +67,6 @@ final class RsyncDaemon {
     }
 
     private List<String> command(int host, String... arguments) {
-        return Shell.words(network.on(host), "env", "-u", "RSYNC_PROXY", "rsync", List.of(arguments));
+        return Shell.words(network.runner(host), "env", "-u", "RSYNC_PROXY", "rsync", List.of(arguments));
     }
 }

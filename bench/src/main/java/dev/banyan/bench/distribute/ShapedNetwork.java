@@ -29,27 +29,27 @@ final class ShapedNetwork implements BenchHosts {
      */
     ShapedNetwork(NetworkShape shape, HostNetwork underlay, Harness harness) {
         this.underlay = underlay;
-        String address = underlay.addressSwitch();
+        String address = underlay.assignSwitchAddress();
         underlay.setMtu(Router.DATAGRAM_BYTES_MAX);
 
         List<String> endpoints = new ArrayList<>();
         for (int host = 0; host < shape.hosts().size(); host++) {
             endpoints.add(underlay.address(host));
             try {
-                Shell.run(on(host), "sh", "-c", tunnelScript(host, address));
+                Shell.run(runner(host), "sh", "-c", tunnelScript(host, address));
             } catch (BenchException e) {
                 throw new BenchException(
                         "cannot emulate the network, which requires a kernel with VXLAN and CUBIC: " + e.getMessage(),
                         e);
             }
         }
-        List<PacketScheduler.Access> links = shape.hosts().stream()
-                .map(host ->
-                        new PacketScheduler.Access(host.rates(), host.delay().toNanos()))
+        List<PacketScheduler.AccessLink> links = shape.hosts().stream()
+                .map(host -> new PacketScheduler.AccessLink(
+                        host.rates(), host.delay().toNanos()))
                 .toList();
         Router.Setup setup = new Router.Setup(address, endpoints, links, shape.loss());
         // A router that waits for a CPU adds delay.
-        Jvm jvm = Jvm.tuned(Jvm.C1_ONLY, "-Xmn16m").on(Shell.words(underlay.onSwitch(), "nice", "-n", "-20"));
+        Jvm jvm = Jvm.tuned(Jvm.C1_ONLY, "-Xmn16m").on(Shell.words(underlay.switchRunner(), "nice", "-n", "-20"));
         router = harness.startWorker("router", jvm, () -> new Router(setup));
         router.reading(); // waits until it forwards packets
     }
@@ -85,8 +85,8 @@ final class ShapedNetwork implements BenchHosts {
     }
 
     @Override
-    public List<String> on(int host) {
-        return underlay.on(host);
+    public List<String> runner(int host) {
+        return underlay.runner(host);
     }
 
     @Override

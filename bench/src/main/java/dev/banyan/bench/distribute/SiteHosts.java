@@ -26,8 +26,8 @@ final class SiteHosts implements BenchHosts {
     }
 
     @Override
-    public List<String> on(int host) {
-        return network.on(host % sites);
+    public List<String> runner(int host) {
+        return network.runner(host % sites);
     }
 
     /** Counts the bytes that the host's whole site has sent to other sites. */
@@ -42,7 +42,7 @@ final class SiteHosts implements BenchHosts {
     }
 
     @Override
-    public List<Long> enteredBytes() {
+    public List<Long> siteIngressBytes() {
         return IntStream.range(0, sites).mapToObj(network::receivedBytes).toList();
     }
 }

@@ -35,7 +35,8 @@ public final class SocketCopy implements Crew.Recipient {
     public long send(Path file, List<InetSocketAddress> targets, boolean hashed) {
         long startNanos = System.nanoTime();
         for (InetSocketAddress target : targets) {
-            Parallel.daemon("to-" + target, hashed ? () -> sendHashing(file, target) : () -> sendPlain(file, target));
+            Parallel.startDaemon(
+                    "to-" + target, hashed ? () -> sendHashing(file, target) : () -> sendPlain(file, target));
         }
         return startNanos;
     }
@@ -50,7 +51,7 @@ public final class SocketCopy implements Crew.Recipient {
         MessageDigest digest = file.hashed() ? Sha256.create() : null;
         CompletableFuture<Long> complete = new CompletableFuture<>();
         arrival = complete;
-        Parallel.daemon("receiver", () -> {
+        Parallel.startDaemon("receiver", () -> {
             try (listening;
                     SocketChannel from = listening.accept()) {
                 receive(from, file.path(), file.bytes(), digest, next);

@@ -58,12 +58,14 @@ final class StandaloneGroup implements Distributor {
         this.network = network;
         for (int host = 0; host < installations.size(); host++) {
             NodeLauncher launcher = new NodeLauncher(
-                    name(host),
+                    nodeName(host),
                     installations.get(host),
-                    network.on(host),
-                    harness.scratch().resolve(name(host)));
+                    network.runner(host),
+                    harness.scratch().resolve(nodeName(host)));
             Map<String, Object> settings = settings(host, ports);
-            settings.put("banyan.bulk.receive-directory", launcher.received().toString());
+            settings.put(
+                    "banyan.bulk.receive-directory",
+                    launcher.receivedDirectory().toString());
             settings.putAll(moreSettings.apply(host));
             nodes.add(harness.startNode(launcher.configure(settings)));
         }
@@ -113,7 +115,7 @@ final class StandaloneGroup implements Distributor {
     /** Starts a transfer through the admin API, and returns the {@link System#nanoTime} of the request. */
     static long send(StandaloneNode source, Path file) {
         long startNanos = System.nanoTime();
-        String reply = source.admin().text("/v1/send", Map.of("file", file.toString()));
+        String reply = source.admin().sendForText("/v1/send", Map.of("file", file.toString()));
         if (!JsonTrees.parse(reply).has("id")) {
             throw new BenchException("the source refused the transfer: " + reply);
         }
@@ -121,9 +123,9 @@ final class StandaloneGroup implements Distributor {
     }
 
     @Override
-    public Optional<Path> copy(int host) {
+    public Optional<Path> completedCopy(int host) {
         nodes.forEach(node -> node.process().requireAlive());
-        return Optional.of(nodes.get(host).launcher().received().resolve(fileName))
+        return Optional.of(nodes.get(host).launcher().receivedDirectory().resolve(fileName))
                 .filter(Files::exists);
     }
 
@@ -132,9 +134,9 @@ final class StandaloneGroup implements Distributor {
         double receivedBytes = 0;
         double duplicateBytes = 0;
         for (int host = 1; host < nodes.size(); host++) {
-            JsonNode reply = admin(host).json("/v1/transfers");
+            JsonNode reply = admin(host).getJson("/v1/transfers");
             if (!reply.has("transfers")) {
-                throw new BenchException(name(host) + " did not list its transfers: " + reply);
+                throw new BenchException(nodeName(host) + " did not list its transfers: " + reply);
             }
             receivedBytes += reply.at("/transfers/0/bytesReceived").asDouble();
             duplicateBytes += reply.at("/transfers/0/duplicateBytes").asDouble();
@@ -155,7 +157,7 @@ final class StandaloneGroup implements Distributor {
         return nodes.get(host).admin();
     }
 
-    static String name(int host) {
+    static String nodeName(int host) {
         return "host-" + host;
     }
 }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Neither looks for peers outside the benchmark.
  */
 final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
-    private static final String COMMAND = "aria2c";
-    private static final long SEED_SECONDS = 30;
+    private static final String ARIA2_COMMAND = "aria2c";
+    private static final long SEED_TIMEOUT_SECONDS = 30;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     /**
      * The file that marks a complete download. aria2c passes its completion hook the download's ID, the number of files and the
      * path, so the hook {@code touch} creates a file named 1 in the working directory.
      */
-    private static final String MARK = "1";
+    private static final String DONE_FILE = "1";
 
     private static final String LOG = "client.log";
 
@@ -33,7 +33,7 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     private static final String PYTHON = "/usr/bin/python3";
 
     /**
-     * A Python client whose arguments are the torrent, {@code seed} or {@code fetch}, and {@link #MARK}.
+     * A Python client whose arguments are the torrent, {@code seed} or {@code fetch}, and {@link #DONE_FILE}.
      * It uses only TCP, because uTP is much slower on fast links.
      */
     private static final String LIBTORRENT_CLIENT = """
@@ -72,14 +72,14 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
                 return false;
             }
         }
-        return Programs.find(COMMAND).isPresent();
+        return Programs.find(ARIA2_COMMAND).isPresent();
     }
 
     /** Starts downloading into a directory. */
     void fetch(Path torrent, Path into) throws IOException {
         directory = into;
-        Files.deleteIfExists(directory.resolve(MARK));
-        run(torrent.toString(), false);
+        Files.deleteIfExists(directory.resolve(DONE_FILE));
+        startClient(torrent.toString(), false);
     }
 
     /** Starts a tracker on an address and seeds a file. Returns the torrent file once the tracker knows the seed. */
@@ -88,19 +88,19 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
         Path torrent = file.resolveSibling(file.getFileName() + ".torrent");
         Files.write(torrent, Torrent.of(file, tracker.url()));
         directory = file.resolveSibling("");
-        run(torrent.toString(), true);
-        if (!tracker.awaitFirst(SEED_SECONDS)) {
-            throw new IOException(
-                    client.label() + " did not contact the tracker within " + SEED_SECONDS + " s: " + log());
+        startClient(torrent.toString(), true);
+        if (!tracker.awaitAnnouncement(SEED_TIMEOUT_SECONDS)) {
+            throw new IOException(client.label() + " did not contact the tracker within " + SEED_TIMEOUT_SECONDS
+                    + " s: " + readLog());
         }
         return torrent;
     }
 
-    private void run(String torrent, boolean seeds) {
+    private void startClient(String torrent, boolean seeds) {
         List<String> command = client == Contestant.LIBTORRENT
-                ? List.of(PYTHON, "-I", "-c", LIBTORRENT_CLIENT, torrent, seeds ? "seed" : "fetch", MARK)
+                ? List.of(PYTHON, "-I", "-c", LIBTORRENT_CLIENT, torrent, seeds ? "seed" : "fetch", DONE_FILE)
                 : List.of(
-                        COMMAND,
+                        ARIA2_COMMAND,
                         "--no-conf=true",
                         "--dir=" + directory,
                         "--enable-dht=false",
@@ -116,15 +116,15 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
         peer = ChildProcess.start(client.label(), builder, directory.resolve(LOG));
     }
 
-    private String log() throws IOException {
+    private String readLog() throws IOException {
         return Files.readString(directory.resolve(LOG)).strip();
     }
 
     @Override
     public long awaitFile(String name) throws IOException {
-        while (!Files.exists(directory.resolve(MARK))) {
+        while (!Files.exists(directory.resolve(DONE_FILE))) {
             if (peer == null || !peer.isAlive()) {
-                throw new IOException(client.label() + " exited before it had received the file: " + log());
+                throw new IOException(client.label() + " exited before it had received the file: " + readLog());
             }
             Pause.of(POLL_INTERVAL);
         }

@@ -62,14 +62,14 @@ final class TimedTransfer {
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
         Router.Counters before = network.counters();
         CpuTicks cpuBefore = CpuTicks.read();
-        double seconds = await(distributor.send(file), limitSeconds);
+        double seconds = awaitArrivals(distributor.send(file), limitSeconds);
         double cpuBusyShare = CpuTicks.read().busyShareSince(cpuBefore);
         Router.Counters after = network.counters();
         for (int host : arrivalSeconds.keySet()) {
             RandomFile.requireIdentical(
                     file,
                     distributor
-                            .copy(host)
+                            .completedCopy(host)
                             .orElseThrow(() -> new BenchException("the copy of host " + host + " has disappeared")));
         }
         List<NetworksReport.HostResult> hosts = IntStream.range(0, shape.hosts().size())
@@ -82,7 +82,7 @@ final class TimedTransfer {
         return new NetworksReport.Result(
                 seconds,
                 !isComplete(),
-                NetworksReport.round(seconds / shape.boundSeconds()),
+                NetworksReport.round(seconds / shape.lowerBoundSeconds()),
                 hosts.get(0).sentCopies(),
                 distributor.duplicateShare().map(NetworksReport::round).orElse(null),
                 hosts,
@@ -91,7 +91,7 @@ final class TimedTransfer {
                 after.overrunPackets() - before.overrunPackets());
     }
 
-    private double await(long startNanos, DoubleSupplier limitSeconds) {
+    private double awaitArrivals(long startNanos, DoubleSupplier limitSeconds) {
         Queue<NetworkShape.RateChange> changes = new ArrayDeque<>(shape.changes());
         double seconds;
         do {
@@ -101,7 +101,7 @@ final class TimedTransfer {
             }
             List<Integer> arrived = IntStream.range(1, shape.hosts().size())
                     .filter(host -> !arrivalSeconds.containsKey(host)
-                            && distributor.copy(host).isPresent())
+                            && distributor.completedCopy(host).isPresent())
                     .boxed()
                     .toList();
             seconds = NetworksReport.round((System.nanoTime() - startNanos) / 1e9);

@@ -18,19 +18,19 @@ final class Torrent {
 
     /** Returns the bencoded torrent, given the tracker's announce URL. */
     static byte[] of(Path file, String tracker) throws IOException, NoSuchAlgorithmException {
-        byte[] pieces = pieces(file);
+        byte[] pieces = pieceHashes(file);
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         // Bencoding requires sorted keys.
-        written.writeBytes(ascii("d" + text("announce") + text(tracker) + text("info")));
-        written.writeBytes(ascii("d" + text("length") + "i" + Files.size(file) + "e" + text("name")
-                + text(String.valueOf(file.getFileName())) + text("piece length") + "i" + PIECE_BYTES + "e"
-                + text("pieces") + pieces.length + ":"));
+        written.writeBytes(ascii("d" + bencode("announce") + bencode(tracker) + bencode("info")));
+        written.writeBytes(ascii("d" + bencode("length") + "i" + Files.size(file) + "e" + bencode("name")
+                + bencode(String.valueOf(file.getFileName())) + bencode("piece length") + "i" + PIECE_BYTES + "e"
+                + bencode("pieces") + pieces.length + ":"));
         written.writeBytes(pieces);
         written.writeBytes(ascii("ee"));
         return written.toByteArray();
     }
 
-    private static byte[] pieces(Path file) throws IOException, NoSuchAlgorithmException {
+    private static byte[] pieceHashes(Path file) throws IOException, NoSuchAlgorithmException {
         MessageDigest digest = MessageDigest.getInstance("SHA-1");
         ByteArrayOutputStream digests = new ByteArrayOutputStream();
         try (InputStream in = Files.newInputStream(file)) {
@@ -41,7 +41,7 @@ final class Torrent {
         return digests.toByteArray();
     }
 
-    private static String text(String text) {
+    private static String bencode(String text) {
         return text.length() + ":" + text;
     }
 

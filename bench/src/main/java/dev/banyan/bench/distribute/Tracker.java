@@ -39,7 +39,7 @@ final class Tracker implements AutoCloseable {
     }
 
     /** Waits for the first announcement, and returns false on timeout. */
-    boolean awaitFirst(long seconds) throws InterruptedException {
+    boolean awaitAnnouncement(long seconds) throws InterruptedException {
         return firstAnnouncement.await(seconds, TimeUnit.SECONDS);
     }
 

@@ -38,17 +38,17 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
         });
         recipients.forEach(node -> RandomFile.requireIdentical(
                 original,
-                NodeConfigs.receivedBy(directory, node)
-                        .resolve(NodeHandle.CHANNEL)
+                NodeConfigs.receiveDirectory(directory, node)
+                        .resolve(NodeHandle.FLEET_NAME)
                         .resolve(FILE)));
         double asked = fleet.now();
         DeploymentReport report = report();
-        findings.addLine(Format.bytes(bytes) + " current at all " + findings.counted("recipients", recipients.size())
-                + " recipients in " + findings.seconds("deploySeconds", end - start) + ", in "
-                + findings.counted("waves", report.wave()) + " waves of " + report.waveSizes());
+        findings.addLine(Format.bytes(bytes) + " current at all " + findings.putCount("recipients", recipients.size())
+                + " recipients in " + findings.putSeconds("deploySeconds", end - start) + ", in "
+                + findings.putCount("waves", report.wave()) + " waves of " + report.waveSizes());
         findings.addLine(
-                "the status of " + findings.counted("reported", report.count(DeploymentStatus.MemberState.CURRENT))
-                        + " current members in " + findings.seconds("statusSeconds", fleet.now() - asked));
+                "the status of " + findings.putCount("reported", report.count(DeploymentStatus.MemberState.CURRENT))
+                        + " current members in " + findings.putSeconds("statusSeconds", fleet.now() - asked));
     }
 
     private DeploymentReport report() {

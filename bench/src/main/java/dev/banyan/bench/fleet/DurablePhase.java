@@ -28,15 +28,15 @@ final class DurablePhase {
     /** @throws BenchException if a node loses, repeats or reorders a message of either topic */
     void run(Findings findings) {
         List<String> all = fleet.nodes();
-        List<Layout.Jvm> away = layout.half();
+        List<Layout.Jvm> away = layout.killedHalf();
         List<String> staying = Snapshot.without(all, Layout.nodesOf(away));
         awaitStores();
         double start = fleet.now();
-        fleet.awaitAll("name", FleetMember::subscribeDurable);
-        findings.addLine(findings.counted("names", all.size()) + " durable names ready in "
-                + findings.seconds("namesSeconds", fleet.now() - start));
+        fleet.runOnAll("name", FleetMember::subscribeDurable);
+        findings.addLine(findings.putCount("names", all.size()) + " durable names ready in "
+                + findings.putSeconds("namesSeconds", fleet.now() - start));
 
-        fleet.awaitAll("listen", FleetMember::subscribeTicks);
+        fleet.runOnAll("listen", FleetMember::subscribeTicks);
         Duration timeout = fleet.timeout();
         fleet.runOnSource("start_ticks", source -> source.startTicks(timeout));
         int ticks;
@@ -45,18 +45,19 @@ final class DurablePhase {
         } finally {
             ticks = fleet.askSource("stop_ticks", FleetMember::stopTicks);
         }
-        await("the plain messages", staying, FleetMember.Progress::ticks, ticks);
+        awaitMessages("the plain messages", staying, FleetMember.Progress::ticks, ticks);
         Map<String, FleetMember.Progress> progress = progress();
         long pauseMillis = staying.stream()
                 .mapToLong(node -> Objects.requireNonNull(progress.get(node)).longestPauseMillis())
                 .max()
                 .orElse(0);
-        findings.addLine(findings.counted("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
-                + " nodes that stayed; the longest pause was "
-                + findings.seconds("plainPauseSeconds", pauseMillis / 1e3));
-        fleet.sum(ProcessUsage::residentBytes)
+        findings.addLine(
+                findings.putCount("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
+                        + " nodes that stayed; the longest pause was "
+                        + findings.putSeconds("plainPauseSeconds", pauseMillis / 1e3));
+        fleet.sumOverJvms(ProcessUsage::residentBytes)
                 .ifPresent(bytes ->
-                        findings.addLine(Format.bytes(findings.counted("residentBytes", bytes)) + " resident"));
+                        findings.addLine(Format.bytes(findings.putCount("residentBytes", bytes)) + " resident"));
     }
 
     /** Waits until all nodes know the nodes that store the topic. A durable subscription needs one, and the tree can form earlier. */
@@ -70,7 +71,7 @@ final class DurablePhase {
                             .toList();
             return lacking.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(lacking.size() + " do not" + Snapshot.listed("missing", lacking));
+                    : Optional.of(lacking.size() + " do not" + Snapshot.namesClause("missing", lacking));
         });
     }
 
@@ -80,27 +81,29 @@ final class DurablePhase {
         double start = fleet.now();
         int copies = layout.stores().size();
         Duration timeout = fleet.timeout();
-        fleet.runOnSource("store", source -> source.store(copies, timeout));
-        findings.addLine(findings.counted("messages", MessageCheck.MESSAGES) + " messages stored in "
-                + findings.seconds("storeSeconds", fleet.now() - start) + " while "
-                + findings.counted("away", Layout.nodesOf(away).size()) + " nodes were killed");
-        await("the live messages", staying, FleetMember.Progress::stored, MessageCheck.MESSAGES);
+        fleet.runOnSource("store", source -> source.publishDurable(copies, timeout));
+        findings.addLine(findings.putCount("messages", MessageCheck.MESSAGES) + " messages stored in "
+                + findings.putSeconds("storeSeconds", fleet.now() - start) + " while "
+                + findings.putCount("away", Layout.nodesOf(away).size()) + " nodes were killed");
+        awaitMessages("the live messages", staying, FleetMember.Progress::stored, MessageCheck.MESSAGES);
 
         start = fleet.now();
         fleet.start(away);
         double joined = fleet.awaitOneTree();
-        fleet.awaitAll("name", FleetMember::subscribeDurable);
-        double end = await("the missed messages", fleet.nodes(), FleetMember.Progress::stored, MessageCheck.MESSAGES);
-        findings.addLine("they rejoined in " + findings.seconds("rejoinSeconds", joined - start)
+        fleet.runOnAll("name", FleetMember::subscribeDurable);
+        double end = awaitMessages(
+                "the missed messages", fleet.nodes(), FleetMember.Progress::stored, MessageCheck.MESSAGES);
+        findings.addLine("they rejoined in " + findings.putSeconds("rejoinSeconds", joined - start)
                 + ", resumed their names at once, and had all messages "
-                + findings.seconds("catchUpSeconds", end - joined) + " later");
+                + findings.putSeconds("catchUpSeconds", end - joined) + " later");
     }
 
     private Map<String, FleetMember.Progress> progress() {
         return fleet.askAll("progress", FleetMember::progress);
     }
 
-    private double await(String goal, List<String> nodes, ToIntFunction<FleetMember.Progress> count, int wanted) {
+    private double awaitMessages(
+            String goal, List<String> nodes, ToIntFunction<FleetMember.Progress> count, int wanted) {
         return fleet.await(goal, snapshot -> {
             Map<String, FleetMember.Progress> progress = progress();
             List<String> behind = new ArrayList<>();

@@ -26,14 +26,14 @@ final class FaultPhases {
         this.directory = directory;
     }
 
-    void kill(Findings findings) {
+    void runKill(Findings findings) {
         List<Layout.Jvm> victims = layout.of(Layout.Kind.QUARTER);
         String root = layout.preferredRoot();
         FileDelivery delivery = new FileDelivery(
                 fleet, directory, Phase.KILL, options.fileBytes(), Byte.SIZE * options.fileBytes() / THROTTLED_SECONDS);
         double allBytes = (double) options.fileBytes() * fleet.recipients().size();
         fleet.await("the transfer to be under way", snapshot -> {
-            double done = findings.measured("doneAtKill", delivery.sending().verifiedBytes() / allBytes);
+            double done = findings.putFigure("doneAtKill", delivery.sendStatus().verifiedBytes() / allBytes);
             if (done < KILL_AT_FRACTION) {
                 return Optional.of(Format.percent(done) + " verified");
             }
@@ -42,35 +42,36 @@ final class FaultPhases {
         });
         fleet.kill(victims);
         double killedAt = fleet.now();
-        if (findings.counted("unfinishedAtKill", delivery.lacking().size()) == 0) {
+        if (findings.putCount("unfinishedAtKill", delivery.nodesWithoutFile().size()) == 0) {
             throw new BenchException("the transfer had ended before the kill; use a larger --size");
         }
         findings.addLine(
-                "killed " + findings.counted("killed", Layout.nodesOf(victims).size()) + " nodes, including the root "
-                        + root + ", while " + delivery.lacking().size() + " survivors lacked the file");
-        fleet.runOnSource("unlimit", source -> source.node.unlimit());
+                "killed " + findings.putCount("killed", Layout.nodesOf(victims).size()) + " nodes, including the root "
+                        + root + ", while " + delivery.nodesWithoutFile().size() + " survivors lacked the file");
+        fleet.runOnSource("unlimit", source -> source.node.removeLimit());
         findings.addLine("all survivors had the file "
-                + findings.seconds("finishSeconds", delivery.awaitCopies() - killedAt) + " after the kill");
+                + findings.putSeconds("finishSeconds", delivery.awaitCopies() - killedAt) + " after the kill");
         findings.addLine("one tree of the survivors at most "
-                + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt) + " after the kill");
+                + findings.putSeconds("treeSeconds", fleet.awaitOneTree() - killedAt) + " after the kill");
         delivery.verify(findings, true);
-        findings.addLine("the killed nodes rejoined " + findings.seconds("rejoinSeconds", rejoin(victims))
+        findings.addLine("the killed nodes rejoined " + findings.putSeconds("rejoinSeconds", rejoin(victims))
                 + " after their launch");
     }
 
-    void core(Findings findings) {
+    void runCoreOutage(Findings findings) {
         List<Layout.Jvm> core = layout.of(Layout.Kind.SEEDS);
         fleet.kill(core);
         double killedAt = fleet.now();
-        findings.addLine("one tree " + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt)
+        findings.addLine("one tree " + findings.putSeconds("treeSeconds", fleet.awaitOneTree() - killedAt)
                 + " after all core nodes were killed");
         new FileDelivery(fleet, directory, Phase.CORE, options.fileBytes(), 0).verify(findings, false);
         List<Layout.Jvm> edges = layout.of(Layout.Kind.QUARTER).subList(0, 1);
         fleet.kill(edges);
         findings.addLine(Format.count(
-                        findings.counted("restarted", Layout.nodesOf(edges).size()), "edge node", "edge nodes")
-                + " restarted and rejoined without a core node in " + findings.seconds("rejoinSeconds", rejoin(edges)));
-        findings.addLine("the core nodes rejoined " + findings.seconds("coreRejoinSeconds", rejoin(core))
+                        findings.putCount("restarted", Layout.nodesOf(edges).size()), "edge node", "edge nodes")
+                + " restarted and rejoined without a core node in "
+                + findings.putSeconds("rejoinSeconds", rejoin(edges)));
+        findings.addLine("the core nodes rejoined " + findings.putSeconds("coreRejoinSeconds", rejoin(core))
                 + " after their launch");
     }
 
@@ -81,7 +82,7 @@ final class FaultPhases {
         return fleet.awaitOneTree() - launchedAt;
     }
 
-    void partition(HostNetwork network, Findings findings) {
+    void runPartition(HostNetwork network, Findings findings) {
         List<String> first = Layout.nodesOf(layout.onSide(0));
         List<String> second = Layout.nodesOf(layout.onSide(1));
         network.disconnect(1);
@@ -89,18 +90,18 @@ final class FaultPhases {
         try {
             double split = fleet.await(
                     "one tree on each side",
-                    snapshot -> snapshot.lackOfOneTree(first).or(() -> snapshot.lackOfOneTree(second)));
+                    snapshot -> snapshot.oneTreeProblem(first).or(() -> snapshot.oneTreeProblem(second)));
             findings.addLine("two trees of " + first.size() + " and " + second.size() + " nodes "
-                    + findings.seconds("splitSeconds", split - cutAt) + " after the cut");
+                    + findings.putSeconds("splitSeconds", split - cutAt) + " after the cut");
             fleet.rest("partitioned", options.partition().minusMillis(Math.round(1e3 * (split - cutAt))));
         } finally {
             network.reconnect(1);
         }
         double healedAt = fleet.now();
-        findings.addLine("one tree " + findings.seconds("healSeconds", fleet.awaitOneTree() - healedAt)
-                + " after a partition of " + findings.seconds("partitionSeconds", healedAt - cutAt) + " ended");
+        findings.addLine("one tree " + findings.putSeconds("healSeconds", fleet.awaitOneTree() - healedAt)
+                + " after a partition of " + findings.putSeconds("partitionSeconds", healedAt - cutAt) + " ended");
         fleet.awaitMemberList();
-        findings.addLine(
-                "the source listed all members after " + findings.seconds("memberListSeconds", fleet.now() - healedAt));
+        findings.addLine("the source listed all members after "
+                + findings.putSeconds("memberListSeconds", fleet.now() - healedAt));
     }
 }

@@ -31,36 +31,36 @@ final class FeaturePhases {
     }
 
     /** Starts all JVMs at once, and waits for one tree. */
-    void tree(Findings findings) {
+    void runTree(Findings findings) {
         double launchedAt = fleet.now();
         double cpuBefore = fleet.cpuSeconds();
         fleet.start(fleet.layout().jvms());
-        String tree = findings.seconds("treeSeconds", fleet.awaitOneTree() - launchedAt);
+        String tree = findings.putSeconds("treeSeconds", fleet.awaitOneTree() - launchedAt);
         findings.addLine("one tree of " + fleet.nodes().size() + " nodes " + tree + " after the launch, with the root "
-                + fleet.latest().position(fleet.layout().source()).root() + "; "
-                + findings.seconds("cpuSeconds", fleet.cpuSeconds() - cpuBefore) + " of CPU time");
+                + fleet.latestSnapshot().position(fleet.layout().source()).root() + "; "
+                + findings.putSeconds("cpuSeconds", fleet.cpuSeconds() - cpuBefore) + " of CPU time");
         fleet.awaitMemberList();
         findings.addLine("the source listed all members after "
-                + findings.seconds("memberListSeconds", fleet.now() - launchedAt));
+                + findings.putSeconds("memberListSeconds", fleet.now() - launchedAt));
     }
 
-    void members(Findings findings) {
+    void runMembers(Findings findings) {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
         NodeHandle.Members members = fleet.askSource("members", source -> source.node.members());
-        findings.addLine(findings.counted("listed", members.names().size()) + " members listed in "
-                + findings.seconds("membersSeconds", fleet.now() - start) + ", "
-                + findings.counted("roundTrips", members.roundTrips()) + " with a round-trip time");
+        findings.addLine(findings.putCount("listed", members.names().size()) + " members listed in "
+                + findings.putSeconds("membersSeconds", fleet.now() - start) + ", "
+                + findings.putCount("roundTrips", members.roundTrips()) + " with a round-trip time");
         String difference = Snapshot.difference(nodes, members.names());
         if (!difference.isEmpty()) {
             throw new BenchException("the member list is wrong" + difference);
         }
         start = fleet.now();
-        List<String> surveyed = fleet.askSource("survey", source -> source.node.survey());
-        findings.addLine(findings.counted("surveyed", surveyed.size()) + " members surveyed in "
-                + findings.seconds("surveySeconds", fleet.now() - start));
+        List<String> surveyed = fleet.askSource("survey", source -> source.node.surveyedNames());
+        findings.addLine(findings.putCount("surveyed", surveyed.size()) + " members surveyed in "
+                + findings.putSeconds("surveySeconds", fleet.now() - start));
         // Members that miss a survey's deadline are reported as silent, so one incomplete survey is not a failure.
-        if (findings.counted("silent", Snapshot.without(nodes, surveyed).size()) > 0) {
+        if (findings.putCount("silent", Snapshot.without(nodes, surveyed).size()) > 0) {
             repeatSurvey(nodes, findings);
         }
     }
@@ -68,9 +68,10 @@ final class FeaturePhases {
     private void repeatSurvey(List<String> nodes, Findings findings) {
         for (int attempt = 2; ; attempt++) {
             fleet.rest("waiting to repeat the survey", SURVEY_PAUSE);
-            String difference = Snapshot.difference(nodes, fleet.askSource("survey", source -> source.node.survey()));
+            String difference =
+                    Snapshot.difference(nodes, fleet.askSource("survey", source -> source.node.surveyedNames()));
             if (difference.isEmpty()) {
-                findings.addLine("survey " + findings.counted("surveys", attempt) + " was the first that reached all");
+                findings.addLine("survey " + findings.putCount("surveys", attempt) + " was the first that reached all");
                 return;
             }
             if (attempt == SURVEYS_MAX) {
@@ -79,20 +80,20 @@ final class FeaturePhases {
         }
     }
 
-    void file(Findings findings) {
+    void runFile(Findings findings) {
         new FileDelivery(fleet, directory, Phase.FILE, options.fileBytes(), 0).verify(findings, false);
     }
 
-    void topic(Findings findings) {
+    void runTopic(Findings findings) {
         List<String> subscribers = fleet.recipients();
         String publisher = fleet.layout().source();
         int count = subscribers.size();
         Duration timeout = fleet.timeout();
-        fleet.awaitAll(
+        fleet.runOnAll(
                 "subscribe",
                 member -> member.name.equals(publisher)
                         ? CompletableFuture.allOf()
-                        : member.node.subscribe(NodeHandle.CHANNEL, Optional.empty(), member.messages));
+                        : member.node.subscribe(NodeHandle.FLEET_NAME, Optional.empty(), member.messages));
         double start = fleet.now();
         NodeHandle.Acknowledged receipt;
         try {
@@ -100,25 +101,25 @@ final class FeaturePhases {
         } catch (BenchException e) {
             throw new BenchException(
                     e.getMessage() + "; "
-                            + lackOfMessages(fleet.sample(), subscribers).orElse("all have all messages"),
+                            + missingMessages(fleet.sample(), subscribers).orElse("all have all messages"),
                     e);
         }
         findings.addLine("receipt of message " + receipt.number() + " from "
-                + findings.counted("acknowledged", receipt.members()) + " members in "
-                + findings.seconds("receiptSeconds", fleet.now() - start));
-        double end = fleet.await("the messages", snapshot -> lackOfMessages(snapshot, subscribers));
-        findings.addLine(findings.counted("messages", MessageCheck.MESSAGES) + " messages in order at all "
-                + subscribers.size() + " subscribers in " + findings.seconds("topicSeconds", end - start));
+                + findings.putCount("acknowledged", receipt.members()) + " members in "
+                + findings.putSeconds("receiptSeconds", fleet.now() - start));
+        double end = fleet.await("the messages", snapshot -> missingMessages(snapshot, subscribers));
+        findings.addLine(findings.putCount("messages", MessageCheck.MESSAGES) + " messages in order at all "
+                + subscribers.size() + " subscribers in " + findings.putSeconds("topicSeconds", end - start));
         if (receipt.number() != MessageCheck.MESSAGES
                 || receipt.members() < subscribers.size()
                 || !receipt.departed().isEmpty()) {
-            throw new BenchException(
-                    "the receipt does not cover all subscribers" + Snapshot.listed("departed", receipt.departed()));
+            throw new BenchException("the receipt does not cover all subscribers"
+                    + Snapshot.namesClause("departed", receipt.departed()));
         }
     }
 
     /** Describes the subscribers that still lack messages, if any. Throws if one has lost, repeated or reordered a message. */
-    static Optional<String> lackOfMessages(Snapshot snapshot, List<String> subscribers) {
+    static Optional<String> missingMessages(Snapshot snapshot, List<String> subscribers) {
         List<String> behind = new ArrayList<>();
         for (String subscriber : subscribers) {
             NodeSample sample = snapshot.nodes().get(subscriber);
@@ -133,10 +134,10 @@ final class FeaturePhases {
         return Snapshot.shortfall(subscribers.size(), "have all", "behind", behind);
     }
 
-    void state(Findings findings) {
+    void runState(Findings findings) {
         replicate("first");
         findings.addLine("a changed value at all " + fleet.nodes().size() + " nodes in "
-                + findings.seconds("stateSeconds", replicate("second")));
+                + findings.putSeconds("stateSeconds", replicate("second")));
     }
 
     /** Writes a value at the source, and returns the seconds until all nodes have it. */
@@ -144,9 +145,9 @@ final class FeaturePhases {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
         String writer = fleet.layout().source();
-        fleet.runOnSource("put", source -> source.node.put(value));
+        fleet.runOnSource("put", source -> source.node.putState(value));
         double end = fleet.await("the " + value + " value", snapshot -> {
-            List<String> current = fleet.askAll("values", member -> member.node.valueOf(writer)).entrySet().stream()
+            List<String> current = fleet.askAll("values", member -> member.node.stateOf(writer)).entrySet().stream()
                     .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)
                     .toList();
@@ -155,34 +156,34 @@ final class FeaturePhases {
         return end - start;
     }
 
-    void idle(Findings findings) {
+    void runIdle(Findings findings) {
         fleet.rest("settling", options.settle());
         double cpuBefore = fleet.cpuSeconds();
         double start = fleet.now();
         fleet.rest("measuring", options.idle());
-        double cores = findings.measured("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
+        double cores = findings.putFigure("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
         int nodes = fleet.nodes().size();
         findings.addLine(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
                 + " % of a core per node");
-        fleet.sum(ProcessUsage::residentBytes)
-                .ifPresent(bytes -> findings.addLine(Format.bytes(findings.counted("residentBytes", bytes))
+        fleet.sumOverJvms(ProcessUsage::residentBytes)
+                .ifPresent(bytes -> findings.addLine(Format.bytes(findings.putCount("residentBytes", bytes))
                         + " resident, " + Format.bytes(bytes / nodes) + " per node"));
-        sockets(findings);
+        reportSockets(findings);
         fleet.awaitOneTree();
     }
 
-    private void sockets(Findings findings) {
+    private void reportSockets(Findings findings) {
         Collection<NodeSample> samples = fleet.sample().nodes().values();
         Summary open = Summary.of(
                 samples.stream().map(sample -> (double) sample.sockets().open()).toList());
-        long total = findings.counted(
+        long total = findings.putCount(
                 "sockets",
                 samples.stream().mapToLong(sample -> sample.sockets().open()).sum());
         findings.addLine(
-                "sockets per node: median " + Format.decimal(findings.measured("socketsMedian", open.median()), 1)
-                        + ", maximum " + findings.counted("socketsMax", (long) open.max()) + "; " + total + " in total"
-                        + fleet.sum(ProcessUsage::sockets)
-                                .map(all -> ", and " + findings.counted("processSockets", all) + " according to /proc")
+                "sockets per node: median " + Format.decimal(findings.putFigure("socketsMedian", open.median()), 1)
+                        + ", maximum " + findings.putCount("socketsMax", (long) open.max()) + "; " + total + " in total"
+                        + fleet.sumOverJvms(ProcessUsage::sockets)
+                                .map(all -> ", and " + findings.putCount("processSockets", all) + " according to /proc")
                                 .orElse(""));
     }
 }

@@ -35,12 +35,12 @@ final class FileDelivery {
         fleet.runOnSource("send", source -> source.node.send(file, limitBitsPerSecond));
     }
 
-    NodeHandle.Sending sending() {
-        return fleet.askSource("sending", source -> source.node.sending());
+    NodeHandle.Sending sendStatus() {
+        return fleet.askSource("sending", source -> source.node.transferStatus());
     }
 
     /** Returns the running recipients that lack the file. A file appears under its final name only after verification. */
-    List<String> lacking() {
+    List<String> nodesWithoutFile() {
         return fleet.recipients().stream()
                 .filter(node -> !Files.exists(copyAt(node)))
                 .toList();
@@ -49,8 +49,8 @@ final class FileDelivery {
     /** Waits until all running recipients have the file, and returns the time at which that was first seen. */
     double awaitCopies() {
         int recipients = fleet.recipients().size();
-        double seenAt =
-                fleet.await("the file", snapshot -> Snapshot.shortfall(recipients, "have it", "missing", lacking()));
+        double seenAt = fleet.await(
+                "the file", snapshot -> Snapshot.shortfall(recipients, "have it", "missing", nodesWithoutFile()));
         arrivedAt = Math.min(arrivedAt, seenAt);
         return arrivedAt;
     }
@@ -63,26 +63,26 @@ final class FileDelivery {
      */
     void verify(Findings findings, boolean afterFault) {
         List<String> recipients = fleet.recipients();
-        String seconds = findings.seconds("fileSeconds", awaitCopies() - startedAt);
+        String seconds = findings.putSeconds("fileSeconds", awaitCopies() - startedAt);
         fleet.await("the result at the source", snapshot -> {
-            NodeHandle.Sending sending = sending();
+            NodeHandle.Sending sending = sendStatus();
             return sending.done()
                     ? Optional.empty()
                     : Optional.of(sending.verified() + " of " + recipients.size() + " reported");
         });
-        NodeHandle.Sending result = sending();
+        NodeHandle.Sending result = sendStatus();
         recipients.forEach(node -> RandomFile.requireIdentical(original, copyAt(node)));
-        findings.addLine(Format.bytes(bytes) + " verified at all " + findings.counted("recipients", recipients.size())
+        findings.addLine(Format.bytes(bytes) + " verified at all " + findings.putCount("recipients", recipients.size())
                 + " recipients in " + seconds + "; the source sent "
-                + Format.decimal(findings.measured("sourceCopies", (double) result.bytesSent() / bytes), 2)
+                + Format.decimal(findings.putFigure("sourceCopies", (double) result.bytesSent() / bytes), 2)
                 + " copies");
         List<String> givenUp = recipients.stream()
                 .filter(result.missing()::containsKey)
                 .map(node -> node + " (" + result.missing().get(node) + ")")
                 .toList();
-        if (findings.counted("reportedMissing", givenUp.size()) > 0 || result.verified() < recipients.size()) {
+        if (findings.putCount("reportedMissing", givenUp.size()) > 0 || result.verified() < recipients.size()) {
             String difference = "the source reported " + result.verified() + " as verified"
-                    + Snapshot.listed("reported missing", givenUp);
+                    + Snapshot.namesClause("reported missing", givenUp);
             if (!afterFault) {
                 throw new BenchException("all recipients have the file, but " + difference);
             }
@@ -91,6 +91,6 @@ final class FileDelivery {
     }
 
     private Path copyAt(String node) {
-        return NodeConfigs.receivedBy(directory, node).resolve(original.getFileName());
+        return NodeConfigs.receiveDirectory(directory, node).resolve(original.getFileName());
     }
 }

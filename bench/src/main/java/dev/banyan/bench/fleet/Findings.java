@@ -16,20 +16,20 @@ final class Findings {
     private final List<String> statements = new ArrayList<>();
 
     /** Records a figure for the JSON report, and returns it. */
-    double measured(String name, double value) {
+    double putFigure(String name, double value) {
         figures.put(name, Summary.round(value, DIGITS));
         return value;
     }
 
     /** Records a count for the JSON report, and returns it. */
-    long counted(String name, long value) {
+    long putCount(String name, long value) {
         figures.put(name, value);
         return value;
     }
 
     /** Records a duration in seconds, and returns it as text. */
-    String seconds(String name, double value) {
-        return Format.seconds(measured(name, value));
+    String putSeconds(String name, double value) {
+        return Format.seconds(putFigure(name, value));
     }
 
     /** Adds a line to the text report. */

@@ -36,7 +36,7 @@ final class Fleet {
     private final Watcher watcher;
     private final Consumer<String> progress;
     private final Timeline timeline = new Timeline();
-    private Snapshot latest = Snapshot.of(List.of());
+    private Snapshot latestSnapshot = Snapshot.of(List.of());
 
     /** @param progress receives descriptions of what the fleet is waiting for */
     Fleet(Layout layout, Processes processes, Duration timeout, Watcher watcher, Consumer<String> progress) {
@@ -75,7 +75,7 @@ final class Fleet {
     }
 
     /** Applies {@code figure} to the pid of each JVM, and returns the sum; empty if the system does not provide the figure. */
-    Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
+    Optional<Long> sumOverJvms(Function<Long, Optional<? extends Number>> figure) {
         return pids().stream()
                 .flatMap(pid -> figure.apply(pid).stream())
                 .map(Number::longValue)
@@ -96,8 +96,8 @@ final class Fleet {
         return Snapshot.without(nodes(), List.of(layout.source()));
     }
 
-    Snapshot latest() {
-        return latest;
+    Snapshot latestSnapshot() {
+        return latestSnapshot;
     }
 
     /** Starts each of these JVMs that is not running, without waiting for its nodes. */
@@ -124,9 +124,9 @@ final class Fleet {
 
     /** Samples all running nodes. */
     Snapshot sample() {
-        latest = new Snapshot(merged(askJvms("sample", NodeSet::sample)));
-        timeline.add(latest);
-        return latest;
+        latestSnapshot = new Snapshot(merged(askJvms("sample", NodeSet::sample)));
+        timeline.add(latestSnapshot);
+        return latestSnapshot;
     }
 
     /** Runs a query on all running nodes at once, and returns the results by node name. {@code what} names the query in errors. */
@@ -135,7 +135,7 @@ final class Fleet {
     }
 
     /** Starts a step on all running nodes, and waits until all have completed it. */
-    void awaitAll(String what, Worker.Query<FleetMember, CompletableFuture<?>> step) {
+    void runOnAll(String what, Worker.Query<FleetMember, CompletableFuture<?>> step) {
         long millis = timeout.toMillis();
         Worker.Command<NodeSet> command = nodes ->
                 nodes.startOnAll(step).orTimeout(millis, TimeUnit.MILLISECONDS).join();
@@ -147,7 +147,7 @@ final class Fleet {
         processes.running().forEach((jvm, process) -> responses.put(jvm.name(), process.submit(query)));
         double deadline = now() + timeout.toMillis() / 1e3;
         return responses.entrySet().stream()
-                .map(each -> response(each.getKey() + ": " + what, each.getValue(), deadline))
+                .map(each -> awaitResponse(each.getKey() + ": " + what, each.getValue(), deadline))
                 .toList();
     }
 
@@ -163,21 +163,22 @@ final class Fleet {
         Processes.Running process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
         // The node's own timeout should expire first, because its error message is more specific.
         double deadline = now() + timeout.plus(TICK.multipliedBy(2)).toMillis() / 1e3;
-        return response(source + ": " + what, process.submit(nodes -> query.apply(nodes.member(source))), deadline);
+        return awaitResponse(
+                source + ": " + what, process.submit(nodes -> query.apply(nodes.member(source))), deadline);
     }
 
     void runOnSource(String what, Worker.Command<FleetMember> command) {
         askSource(what, command.asQuery());
     }
 
-    private <R> R response(String what, CompletableFuture<R> response, double deadline) {
+    private <R> R awaitResponse(String what, CompletableFuture<R> response, double deadline) {
         while (true) {
             try {
                 return response.get(TICK.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 cpuSeconds();
                 if (now() > deadline) {
-                    throw new BenchException(what + " got no response within " + Durations.text(timeout), e);
+                    throw new BenchException(what + " got no response within " + Durations.format(timeout), e);
                 }
             } catch (ExecutionException e) {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
@@ -195,23 +196,23 @@ final class Fleet {
     /**
      * Samples the nodes about once a second until a goal is reached.
      *
-     * @param lack describes what is still lacking; empty once the goal is reached
+     * @param obstacle describes what is still lacking; empty once the goal is reached
      * @return the time, as in {@link #now}, at which the goal was seen to be reached
      * @throws BenchException on timeout, with what was lacking
      */
-    double await(String goal, Function<Snapshot, Optional<String>> lack) {
+    double await(String goal, Function<Snapshot, Optional<String>> obstacle) {
         double deadline = now() + timeout.toMillis() / 1e3;
         int scale = Math.max(1, pids().size() / JVMS_POLLED_PER_TICK);
         Backoff polls = Backoff.of(FIRST_POLL.multipliedBy(scale), TICK.multipliedBy(scale));
         for (long pause = polls.firstNanos(); ; pause = polls.nextNanos(pause)) {
-            Optional<String> lacking = lack.apply(sample());
+            Optional<String> lacking = obstacle.apply(sample());
             cpuSeconds();
             if (lacking.isEmpty()) {
                 return now();
             }
             if (now() > deadline) {
                 throw new BenchException(
-                        "timed out after " + Durations.text(timeout) + " waiting for " + goal + ": " + lacking.get());
+                        "timed out after " + Durations.format(timeout) + " waiting for " + goal + ": " + lacking.get());
             }
             progress.accept(goal + ": " + lacking.get());
             Pause.of(Duration.ofNanos(pause));
@@ -221,7 +222,7 @@ final class Fleet {
     /** Waits until the running nodes form one tree, and returns the seconds since the start of the run. */
     double awaitOneTree() {
         List<String> nodes = nodes();
-        return await("one tree", snapshot -> snapshot.lackOfOneTree(nodes));
+        return await("one tree", snapshot -> snapshot.oneTreeProblem(nodes));
     }
 
     /** Waits until the source lists exactly the running nodes as members. */

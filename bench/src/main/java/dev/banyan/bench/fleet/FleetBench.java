@@ -52,9 +52,9 @@ public final class FleetBench {
                     options, harness, network, new NodeConfigs(options, layout, directory, network, ports));
             watcher.note(
                     "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
-            Fleet fleet = new Fleet(layout, processes, options.timeout(), watcher, this::show);
+            Fleet fleet = new Fleet(layout, processes, options.timeout(), watcher, this::showProgress);
             options.phases().forEach(phase -> run(phase, fleet, directory, network));
-            watcher.doing(results.size(), results.size(), "stopping the nodes and removing their files");
+            watcher.progress(results.size(), results.size(), "stopping the nodes and removing their files");
             return report(fleet, directory, network.isPresent());
         } finally {
             network.ifPresent(HostNetwork::close);
@@ -80,8 +80,8 @@ public final class FleetBench {
         }
     }
 
-    private void show(String what) {
-        watcher.doing(
+    private void showProgress(String what) {
+        watcher.progress(
                 results.size(),
                 options.phases().size(),
                 List.copyOf(options.phases()).get(results.size()) + ": " + what);
@@ -95,14 +95,14 @@ public final class FleetBench {
         if (reason == null) {
             boolean wasOneTree = false;
             try {
-                show("starting");
+                showProgress("starting");
                 if (phase != Phase.TREE) {
                     // After a failed phase, JVMs may be missing.
                     fleet.start(layout.jvms());
                     fleet.awaitOneTree();
                     wasOneTree = true;
                 }
-                steps(phase, fleet, directory, network).accept(findings);
+                phaseAction(phase, fleet, directory, network).accept(findings);
                 status = FleetReport.Status.PASSED;
             } catch (BenchException e) {
                 fleet.requireNotInterrupted();
@@ -118,26 +118,27 @@ public final class FleetBench {
         watcher.note(phase + " " + status + ": " + String.join("; ", result.lines()));
     }
 
-    private Consumer<Findings> steps(Phase phase, Fleet fleet, RunDirectory directory, Optional<HostNetwork> network) {
+    private Consumer<Findings> phaseAction(
+            Phase phase, Fleet fleet, RunDirectory directory, Optional<HostNetwork> network) {
         FeaturePhases features = new FeaturePhases(fleet, options, directory);
         FaultPhases faults = new FaultPhases(fleet, options, directory);
         return switch (phase) {
-            case TREE -> features::tree;
-            case MEMBERS -> features::members;
-            case FILE -> features::file;
-            case TOPIC -> features::topic;
-            case STATE -> features::state;
+            case TREE -> features::runTree;
+            case MEMBERS -> features::runMembers;
+            case FILE -> features::runFile;
+            case TOPIC -> features::runTopic;
+            case STATE -> features::runState;
             case DEPLOY -> new DeployPhase(fleet, directory, options.fileBytes())::run;
-            case IDLE -> features::idle;
+            case IDLE -> features::runIdle;
             case DURABLE -> new DurablePhase(fleet)::run;
-            case KILL -> faults::kill;
-            case CORE -> faults::core;
+            case KILL -> faults::runKill;
+            case CORE -> faults::runCoreOutage;
             case RESTART ->
                 findings -> {
                     fleet.kill(layout.jvms());
-                    features.tree(findings);
+                    features.runTree(findings);
                 };
-            case PARTITION -> findings -> faults.partition(network.orElseThrow(), findings);
+            case PARTITION -> findings -> faults.runPartition(network.orElseThrow(), findings);
         };
     }
 

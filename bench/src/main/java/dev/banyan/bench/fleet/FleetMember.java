@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of the fleet, with the state of its subscriptions. Not thread-safe. */
 final class FleetMember {
-    static final String STORED = "fleet.stored";
+    static final String DURABLE_TOPIC = "fleet.stored";
 
     /** The plain (non-durable) topic, whose messages are called ticks. */
-    private static final String TICKS = "fleet.ticks";
+    private static final String TICK_TOPIC = "fleet.ticks";
 
-    private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     /**
      * The messages that the node has received in the phase {@code durable}.
@@ -67,17 +67,17 @@ final class FleetMember {
     /** Creates or resumes the durable subscription, unless it is open. The result completes when the subscription is ready. */
     CompletableFuture<?> subscribeDurable() {
         if (durableReady == null) {
-            durableReady = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);
+            durableReady = node.subscribe(DURABLE_TOPIC, Optional.of(NodeHandle.FLEET_NAME), stored);
         }
         return durableReady;
     }
 
     CompletableFuture<?> subscribeTicks() {
-        return node.subscribe(TICKS, Optional.empty(), ticks);
+        return node.subscribe(TICK_TOPIC, Optional.empty(), ticks);
     }
 
-    void store(int copies, Duration timeout) {
-        node.publish(STORED, IntStream.rangeClosed(1, MessageCheck.MESSAGES), copies, timeout);
+    void publishDurable(int copies, Duration timeout) {
+        node.publish(DURABLE_TOPIC, IntStream.rangeClosed(1, MessageCheck.MESSAGES), copies, timeout);
     }
 
     void startTicks(Duration timeout) {
@@ -85,14 +85,14 @@ final class FleetMember {
                 () -> {
                     int[] count = {0};
                     IntStream numbers = IntStream.iterate(1, number -> !stopping, number -> {
-                        Pause.of(TICK);
+                        Pause.of(TICK_INTERVAL);
                         count[0] = number;
                         return number + 1;
                     });
-                    node.publish(TICKS, numbers, 0, timeout);
+                    node.publish(TICK_TOPIC, numbers, 0, timeout);
                     return count[0];
                 },
-                task -> Parallel.daemon("ticks", task::run));
+                task -> Parallel.startDaemon("ticks", task::run));
     }
 
     /** Stops publishing ticks, and returns the number that were published. */

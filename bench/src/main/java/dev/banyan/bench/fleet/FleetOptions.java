@@ -188,8 +188,8 @@ public record FleetOptions(
 
     private static void requireTime(String option, Duration min, @Nullable Duration value) {
         if (value != null && (value.compareTo(min) < 0 || value.compareTo(TIME_MAX) > 0)) {
-            throw new IllegalArgumentException(option + " must be " + Durations.text(min) + " to "
-                    + Durations.text(TIME_MAX) + ", was " + Durations.text(value));
+            throw new IllegalArgumentException(option + " must be " + Durations.format(min) + " to "
+                    + Durations.format(TIME_MAX) + ", was " + Durations.format(value));
         }
     }
 

@@ -31,15 +31,15 @@ record Layout(List<Jvm> jvms) {
      */
     record Jvm(String name, Kind kind, int side, List<String> nodes) {}
 
-    /** @param halved whether {@link #half} is needed, which may require an additional JVM */
-    static Layout of(FleetOptions.Nodes nodes, boolean halved) {
+    /** @param killsHalf whether {@link #killedHalf} is needed, which may require an additional JVM */
+    static Layout of(FleetOptions.Nodes nodes, boolean killsHalf) {
         List<String> seeds = names(SEED_PREFIX, nodes.seeds());
         List<String> others = names(nodes.edges() ? "edge-" : "node-", nodes.count() - nodes.seeds());
         int quarter = FleetOptions.Nodes.quarterOf(nodes.count());
         List<Jvm> jvms = new ArrayList<>();
         add(jvms, Kind.SEEDS, seeds, nodes.perJvm());
         add(jvms, Kind.QUARTER, others.subList(0, quarter), nodes.perJvm());
-        int half = halved ? Math.max(quarter, Math.min(nodes.count() / 2, others.size() - 1)) : quarter;
+        int half = killsHalf ? Math.max(quarter, Math.min(nodes.count() / 2, others.size() - 1)) : quarter;
         add(jvms, Kind.SECOND_QUARTER, others.subList(quarter, half), nodes.perJvm());
         add(jvms, Kind.REST, others.subList(half, others.size()), nodes.perJvm());
         return new Layout(List.copyOf(jvms));
@@ -66,7 +66,7 @@ record Layout(List<Jvm> jvms) {
     }
 
     /** Returns the JVMs of half of the nodes, or of all nodes except the seeds and the source if those are fewer. */
-    List<Jvm> half() {
+    List<Jvm> killedHalf() {
         return Stream.concat(of(Kind.QUARTER).stream(), of(Kind.SECOND_QUARTER).stream())
                 .toList();
     }

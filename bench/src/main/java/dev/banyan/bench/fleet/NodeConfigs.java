@@ -44,11 +44,11 @@ final class NodeConfigs {
                         directoryOf(name).resolve("state").toString());
                 settings.put(
                         "banyan.bulk.receive-directory",
-                        receivedBy(directory, name).toString());
+                        receiveDirectory(directory, name).toString());
                 settings.put("banyan.security.insecure", network.isPresent() && !nodes.tls());
-                String link = listen(settings, "banyan.link", host, ports.take());
+                String link = putAddress(settings, "banyan.link", host, ports.take());
                 if (seed || !nodes.edges()) {
-                    String control = listen(settings, "banyan.control", host, ports.take());
+                    String control = putAddress(settings, "banyan.control", host, ports.take());
                     settings.put("banyan.seed-nodes", controlSeeds);
                     if (seed) {
                         controlSeeds.add(control);
@@ -65,7 +65,7 @@ final class NodeConfigs {
             of(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
         }
         if (options.phases().contains(Phase.DURABLE)) {
-            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(FleetMember.STORED)));
+            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(FleetMember.DURABLE_TOPIC)));
         }
         if (nodes.tls()) {
             Certificates authority = new Certificates(directory.directory("certificates"));
@@ -73,7 +73,7 @@ final class NodeConfigs {
         }
     }
 
-    private static String listen(Map<String, Object> settings, String section, String host, int port) {
+    private static String putAddress(Map<String, Object> settings, String section, String host, int port) {
         settings.put(section + ".host", host);
         settings.put(section + ".port", port);
         return host + ":" + port;
@@ -93,7 +93,7 @@ final class NodeConfigs {
         return run.root().resolve("nodes").resolve(node);
     }
 
-    static Path receivedBy(RunDirectory run, String node) {
+    static Path receiveDirectory(RunDirectory run, String node) {
         return directoryOf(run, node).resolve("received");
     }
 }

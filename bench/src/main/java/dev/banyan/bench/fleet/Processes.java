@@ -49,7 +49,7 @@ final class Processes {
         @Override
         public <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query) {
             if (!process.isAlive()) {
-                return CompletableFuture.failedFuture(process.exited());
+                return CompletableFuture.failedFuture(process.exitError());
             }
             return CompletableFuture.supplyAsync(
                     () -> {
@@ -69,7 +69,7 @@ final class Processes {
     private final NodeConfigs configs;
     private final @Nullable Installation installation;
     private final Map<Layout.Jvm, Running> running = new LinkedHashMap<>();
-    private final Map<String, Integer> starts = new HashMap<>();
+    private final Map<String, Integer> startCounts = new HashMap<>();
 
     /** @param network the network to run in; empty for the loopback interface */
     Processes(FleetOptions options, Harness harness, Optional<HostNetwork> network, NodeConfigs configs) {
@@ -83,7 +83,7 @@ final class Processes {
     /** Starts a JVM without waiting for its nodes, and returns its pid. Throws a {@link BenchException} if the run has ended. */
     long start(Layout.Jvm jvm) {
         harness.requireNotEnded();
-        String logName = jvm.name() + "." + starts.merge(jvm.name(), 1, Integer::sum);
+        String logName = jvm.name() + "." + startCounts.merge(jvm.name(), 1, Integer::sum);
         Running started = installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
         running.put(jvm, started);
         return started.process().pid();
@@ -92,7 +92,7 @@ final class Processes {
     private Running embedded(Layout.Jvm jvm, String logName) {
         Map<String, Map<String, Object>> settings = new LinkedHashMap<>();
         jvm.nodes().forEach(node -> settings.put(node, configs.of(node)));
-        List<String> runner = network.map(hosts -> hosts.on(jvm.side())).orElse(List.of());
+        List<String> runner = network.map(hosts -> hosts.runner(jvm.side())).orElse(List.of());
         Jvm sized = Capacity.sharedJvm(jvm.nodes().size(), options.fileBytes());
         return new Embedded(harness.startWorker(logName, sized.on(runner), () -> NodeSet.embedded(settings)));
     }
@@ -103,7 +103,7 @@ final class Processes {
         StandaloneNode node = new StandaloneNode(launcher, harness.log(logName), "--log-level", "warn");
         NodeSet nodes = new NodeSet();
         nodes.add(name, node);
-        return new Standalone(harness.adopt(node.process()), nodes, Parallel.serial("fleet-admin-client"));
+        return new Standalone(harness.adopt(node.process()), nodes, Parallel.serialExecutor("fleet-admin-client"));
     }
 
     /** Sends SIGKILL to each of these JVMs that is running, and waits until they have ended. */

@@ -25,7 +25,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
     }
 
     /** Returns the number of attached nodes under each root, among the given nodes. */
-    Map<String, Long> trees(Collection<String> among) {
+    Map<String, Long> treeSizes(Collection<String> among) {
         return among.stream()
                 .map(this::position)
                 .filter(NodeHandle.Position::attached)
@@ -38,8 +38,8 @@ record Snapshot(Map<String, NodeSample> nodes) {
      *
      * @return a description of the unmet condition; empty if the nodes form one tree
      */
-    Optional<String> lackOfOneTree(List<String> members) {
-        Map<String, Long> trees = trees(members);
+    Optional<String> oneTreeProblem(List<String> members) {
+        Map<String, Long> trees = treeSizes(members);
         List<String> detached =
                 members.stream().filter(node -> !position(node).attached()).toList();
         if (!detached.isEmpty() || trees.size() != 1) {
@@ -49,7 +49,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
                     .toList();
             return Optional.of(members.stream().filter(nodes::containsKey).count() + " started, "
                     + (members.size() - detached.size()) + " of " + members.size() + " attached"
-                    + listed("roots", roots) + listed("not attached", detached));
+                    + namesClause("roots", roots) + namesClause("not attached", detached));
         }
         String root = trees.keySet().iterator().next();
         if (!members.contains(root)) {
@@ -66,7 +66,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
 
     /** Describes how a list of names differs from the expected one; empty if they have the same names. */
     static String difference(List<String> expected, List<String> actual) {
-        return listed("missing", without(expected, actual)) + listed("unexpected", without(actual, expected));
+        return namesClause("missing", without(expected, actual)) + namesClause("unexpected", without(actual, expected));
     }
 
     static List<String> without(List<String> names, Collection<String> others) {
@@ -78,11 +78,11 @@ record Snapshot(Map<String, NodeSample> nodes) {
     static Optional<String> shortfall(int total, String goal, String label, List<String> lagging) {
         return lagging.isEmpty()
                 ? Optional.empty()
-                : Optional.of((total - lagging.size()) + " of " + total + " " + goal + listed(label, lagging));
+                : Optional.of((total - lagging.size()) + " of " + total + " " + goal + namesClause(label, lagging));
     }
 
     /** Formats the first few names as a clause to append to a message; empty if there are none. */
-    static String listed(String label, List<String> names) {
+    static String namesClause(String label, List<String> names) {
         if (names.isEmpty()) {
             return "";
         }

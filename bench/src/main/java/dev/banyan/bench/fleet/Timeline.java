@@ -45,7 +45,7 @@ final class Timeline {
     }
 
     void add(Snapshot snapshot) {
-        Collection<Long> trees = snapshot.trees(snapshot.nodes().keySet()).values();
+        Collection<Long> trees = snapshot.treeSizes(snapshot.nodes().keySet()).values();
         Collection<NodeSample> samples = snapshot.nodes().values();
         census.add(new FleetReport.Census(
                 Summary.round(now(), 1),

@@ -68,10 +68,11 @@ public final class AdminClient {
     public boolean readCredentials() throws IOException {
         try {
             if (!forwarded) {
-                address =
-                        Files.readString(node.state().resolve("admin.address")).strip();
+                address = Files.readString(node.stateDirectory().resolve("admin.address"))
+                        .strip();
             }
-            token = Files.readString(node.state().resolve("admin.token")).strip();
+            token = Files.readString(node.stateDirectory().resolve("admin.token"))
+                    .strip();
             return true;
         } catch (NoSuchFileException e) {
             return false;
@@ -95,25 +96,25 @@ public final class AdminClient {
      * @return the body of the response, whatever its status
      * @throws BenchException if there is no response
      */
-    public String text(String path, @Nullable Map<String, ?> body) {
+    public String sendForText(String path, @Nullable Map<String, ?> body) {
         try {
             return node.runner().isEmpty()
                     ? send(path, body, HttpResponse.BodyHandlers.ofString()).body()
-                    : Shell.run(curl(path), body == null ? List.of() : List.of("--data", JsonTrees.tree(body)));
+                    : Shell.run(curlCommand(path), body == null ? List.of() : List.of("--data", JsonTrees.tree(body)));
         } catch (IOException e) {
             throw new BenchException("cannot call " + path + " on " + node.name() + ": " + e, e);
         }
     }
 
-    /** Sends a GET request as {@link #text} does, and parses the response as JSON. */
-    public JsonNode json(String path) {
-        return JsonTrees.parse(text(path, null));
+    /** Sends a GET request as {@link #sendForText} does, and parses the response as JSON. */
+    public JsonNode getJson(String path) {
+        return JsonTrees.parse(sendForText(path, null));
     }
 
     /** Returns a command that gets a path with curl. */
-    public List<String> curl(String path) throws IOException {
+    public List<String> curlCommand(String path) throws IOException {
         // Other users could read a token on the command line.
-        Path header = Files.writeString(node.state().resolve("header"), "Authorization: Bearer " + token);
+        Path header = Files.writeString(node.stateDirectory().resolve("header"), "Authorization: Bearer " + token);
         return Shell.words(
                 node.runner(),
                 "curl",
@@ -142,7 +143,7 @@ public final class AdminClient {
         return response.body();
     }
 
-    public WebSocket socket(String path, WebSocket.Listener listener) throws IOException {
+    public WebSocket openWebSocket(String path, WebSocket.Listener listener) throws IOException {
         return await(HTTP.newWebSocketBuilder()
                 .header("Authorization", "Bearer " + token)
                 .buildAsync(URI.create("ws://" + address + path), listener));

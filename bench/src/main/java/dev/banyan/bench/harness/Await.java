@@ -32,7 +32,7 @@ public final class Await {
         try {
             return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new BenchException(what + " timed out after " + Durations.text(timeout), e);
+            throw new BenchException(what + " timed out after " + Durations.format(timeout), e);
         } catch (InterruptedException e) {
             throw BenchException.interrupted(e);
         } catch (ExecutionException e) {

@@ -9,7 +9,7 @@ public interface BenchHosts {
     String address(int host);
 
     /** Returns a host's runner: the command prefix that executes a command on that host. */
-    List<String> on(int host);
+    List<String> runner(int host);
 
     /** Returns the bytes that a host has sent so far, with all headers; 0 if they are not counted. */
     long sentBytes(int host);
@@ -20,7 +20,7 @@ public interface BenchHosts {
     }
 
     /** The bytes that have entered each site so far, with all headers, the source's site first; empty if there are no sites. */
-    default List<Long> enteredBytes() {
+    default List<Long> siteIngressBytes() {
         return List.of();
     }
 
@@ -32,7 +32,7 @@ public interface BenchHosts {
         }
 
         @Override
-        public List<String> on(int host) {
+        public List<String> runner(int host) {
             return List.of();
         }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A process that a benchmark has started. {@link #close} kills the process and its descendants. Thread-safe. */
 public final class ChildProcess implements AutoCloseable {
     /** A script that execs the program under the shell's pid. A background job kills that pid when standard input is closed. */
-    private static final String UNTIL_PIPE_ENDS =
+    private static final String TETHER_SCRIPT =
             "exec 3<&0; { cat <&3 && kill -9 $$; } 2>/dev/null & exec \"$@\" 3<&- </dev/null";
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
@@ -57,7 +57,7 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Prepares a process that is killed when this JVM ends, even by SIGKILL. Its input must not be redirected. */
     public static ProcessBuilder tethered(List<String> command) {
-        List<String> words = new ArrayList<>(List.of("sh", "-c", UNTIL_PIPE_ENDS, "sh"));
+        List<String> words = new ArrayList<>(List.of("sh", "-c", TETHER_SCRIPT, "sh"));
         words.addAll(command);
         return new ProcessBuilder(words);
     }
@@ -121,12 +121,12 @@ public final class ChildProcess implements AutoCloseable {
     /** Throws a {@link BenchException} with the exit status and a log excerpt if the process has exited. */
     public void requireAlive() {
         if (!isAlive()) {
-            throw exited();
+            throw exitError();
         }
     }
 
     /** Returns the error for an unexpected exit. The process must have exited. */
-    public BenchException exited() {
+    public BenchException exitError() {
         return new BenchException(name + " exited with status " + exitValue() + logExcerpt());
     }
 

@@ -26,7 +26,7 @@ public final class Contestants {
     }
 
     /** Returns the problem and its remedy if this build lacks a class of the Maven profile {@code peers}; otherwise empty. */
-    public static Optional<String> missingClass(String name) {
+    public static Optional<String> problemIfMissing(String name) {
         return Contestants.class.getClassLoader().getResource(name.replace('.', '/') + ".class") == null
                 ? Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers")
                 : Optional.empty();

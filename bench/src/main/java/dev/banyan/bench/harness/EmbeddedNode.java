@@ -150,7 +150,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     @Override
     public Sockets sockets() {
         LinkCounters counters = node.linkCounters();
-        return new Sockets(counters.sockets(), counters.socketsMax());
+        return new Sockets(counters.sockets(), counters.peakSockets());
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     @Override
-    public List<String> survey() {
+    public List<String> surveyedNames() {
         return await(member().survey()).members().stream()
                 .map(TreeSurvey.Member::name)
                 .toList();
@@ -177,12 +177,12 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     @Override
-    public void unlimit() {
+    public void removeLimit() {
         Objects.requireNonNull(transfer).limit(0);
     }
 
     @Override
-    public Sending sending() {
+    public Sending transferStatus() {
         Transfer latest = Objects.requireNonNull(transfer);
         TransferProgress progress = latest.progressNow();
         if (!progress.done()) {
@@ -204,9 +204,9 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                         check.received(message.value());
                     } else if (delivery instanceof Delivery.Gap<String> gap && !gap.marksEndOfReplay()) {
                         if (gap.marksInterruption()) {
-                            check.interrupted();
+                            check.onInterruption();
                         } else {
-                            check.violated(
+                            check.recordViolation(
                                     "missed messages " + gap.from() + " to " + gap.to() + " (" + gap.reason() + ")");
                         }
                     }
@@ -217,7 +217,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public Acknowledged publish(int subscribers, Duration timeout) {
-        Publisher<String> publisher = group().topic(CHANNEL, TopicCodec.text())
+        Publisher<String> publisher = group().topic(FLEET_NAME, TopicCodec.text())
                 .publisher(PublisherOptions.defaults().withAck(Ack.ALL).withTimeout(timeout));
         await(publisher.awaitSubscribers(subscribers, timeout));
         List<CompletionStage<Receipt>> receipts = IntStream.rangeClosed(1, MessageCheck.MESSAGES)
@@ -243,27 +243,27 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     @Override
-    public void put(String value) {
+    public void putState(String value) {
         await(table().put(value));
     }
 
     @Override
-    public String valueOf(String member) {
+    public String stateOf(String member) {
         return table().get(member).map(MemberValue::value).orElse("");
     }
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        await(group().deployments().deploy(directory, CHANNEL, options));
+        await(group().deployments().deploy(directory, FLEET_NAME, options));
     }
 
     @Override
     public DeploymentReport deployment() {
-        return DeploymentReport.of(await(group().deployments().status(CHANNEL)));
+        return DeploymentReport.of(await(group().deployments().status(FLEET_NAME)));
     }
 
     private StateTable<String> table() {
-        return member().state(CHANNEL, TopicCodec.text());
+        return member().state(FLEET_NAME, TopicCodec.text());
     }
 
     /** Waits indefinitely, because the benchmark applies a timeout to the whole request. */

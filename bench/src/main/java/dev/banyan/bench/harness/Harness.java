@@ -25,9 +25,9 @@ public final class Harness implements AutoCloseable {
     private static final List<String> WARNINGS_TO_LOG = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
 
     /** A system property that retains the logs for debugging. */
-    private static final String KEEP_LOGS = "banyan.bench.keep-logs";
+    private static final String KEEP_LOGS_PROPERTY = "banyan.bench.keep-logs";
 
-    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final Path TMPFS = Path.of("/dev/shm");
 
     private final Path logs;
     private final Path scratch;
@@ -41,12 +41,12 @@ public final class Harness implements AutoCloseable {
     public Harness() {
         Path disk = Path.of(System.getProperty("java.io.tmpdir"));
         directories = List.of(
-                new RunDirectory(disk, Boolean.getBoolean(KEEP_LOGS)),
-                new RunDirectory(Files.isWritable(MEMORY) ? MEMORY : disk, false));
+                new RunDirectory(disk, Boolean.getBoolean(KEEP_LOGS_PROPERTY)),
+                new RunDirectory(Files.isWritable(TMPFS) ? TMPFS : disk, false));
         logs = directories.get(0).root();
         scratch = directories.get(1).root();
         addOpens = ADD_OPENS;
-        onExit = new ShutdownHook("bench-end", this::end);
+        onExit = new ShutdownHook("bench-end", this::cleanUp);
     }
 
     /** Creates a harness that takes over a directory. Its workers run only Banyan, and so get no access to JDK internals. */
@@ -55,7 +55,7 @@ public final class Harness implements AutoCloseable {
         directories = List.of(directory);
         scratch = directory.root();
         addOpens = List.of();
-        onExit = new ShutdownHook("bench-end", this::end);
+        onExit = new ShutdownHook("bench-end", this::cleanUp);
     }
 
     /** Returns the log file of the process with this name. */
@@ -111,7 +111,7 @@ public final class Harness implements AutoCloseable {
                 .filter(ChildProcess::isAlive)
                 .map(ChildProcess::pid)
                 .toList();
-        directories.forEach(directory -> directory.usedBy(pids));
+        directories.forEach(directory -> directory.setProcesses(pids));
         return process;
     }
 
@@ -121,7 +121,7 @@ public final class Harness implements AutoCloseable {
             throw new BenchException(
                     Thread.currentThread().isInterrupted()
                             ? "interrupted"
-                            : "a JVM did not end within " + Durations.text(EXIT_TIMEOUT) + " of SIGKILL");
+                            : "a JVM did not end within " + Durations.format(EXIT_TIMEOUT) + " of SIGKILL");
         }
     }
 
@@ -132,7 +132,7 @@ public final class Harness implements AutoCloseable {
         }
     }
 
-    private synchronized void end() {
+    private synchronized void cleanUp() {
         ended = true;
         ChildProcess.killAll(processes, EXIT_TIMEOUT);
         directories.forEach(RunDirectory::closeAndVerify);
@@ -141,7 +141,7 @@ public final class Harness implements AutoCloseable {
     @Override
     public void close() {
         try (onExit) {
-            end();
+            cleanUp();
         }
     }
 }

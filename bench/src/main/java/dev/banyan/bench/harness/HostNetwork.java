@@ -27,7 +27,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
      * Selects Reno, which is the same on every machine. On such short paths it behaves like CUBIC, which a namespace may not be
      * allowed to select. BBR, the default of some machines, occasionally underestimates a link threefold for the rest of a connection.
      */
-    private static final String CONGESTION_CONTROL = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
+    private static final String SELECT_RENO = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
 
     /** The limit of netem's queue, far above a TCP window. */
     private static final int DELAYED_PACKETS = 100_000;
@@ -35,9 +35,10 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final int HOSTS_PER_NET = 250;
     private static final String SWITCH_ADDRESS = "10.213.255.254";
 
-    private static final AtomicInteger CREATED = new AtomicInteger();
+    private static final AtomicInteger NETWORK_COUNT = new AtomicInteger();
 
-    private final String namePrefix = PREFIX + ProcessHandle.current().pid() + "-" + CREATED.incrementAndGet() + "-";
+    private final String namePrefix =
+            PREFIX + ProcessHandle.current().pid() + "-" + NETWORK_COUNT.incrementAndGet() + "-";
     private final String switchNamespace = namePrefix + "switch";
     private final List<String> hosts = new ArrayList<>();
     private final ShutdownHook onExit = new ShutdownHook("network-end", this::remove);
@@ -52,8 +53,8 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     public HostNetwork(int count, IntFunction<BitRate> rates, Duration delay) {
         this(
                 count,
-                host -> queues(rates.apply(host), delay),
-                host -> queues(rates.apply(host), Duration.ZERO),
+                host -> qdiscs(rates.apply(host), delay),
+                host -> qdiscs(rates.apply(host), Duration.ZERO),
                 "root, ip and tc with tbf" + (delay.isZero() ? "" : " and netem (or use --delay 0s)"));
     }
 
@@ -106,10 +107,10 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
             Shell.run("ip", "-n", host, "address", "add", address(i) + "/16", "dev", "eth0");
             Shell.run("ip", "-n", host, "link", "set", "lo", "up");
             Shell.run("ip", "-n", host, "link", "set", "eth0", "up");
-            Shell.run("ip", "netns", "exec", host, "sh", "-c", CONGESTION_CONTROL);
+            Shell.run("ip", "netns", "exec", host, "sh", "-c", SELECT_RENO);
             Shell.run("ip", "-n", switchNamespace, "link", "set", port, "master", "br0", "up");
-            up.apply(i).forEach(queue -> add(host, "eth0", queue));
-            down.apply(i).forEach(queue -> add(switchNamespace, port, queue));
+            up.apply(i).forEach(queue -> addQdisc(host, "eth0", queue));
+            down.apply(i).forEach(queue -> addQdisc(switchNamespace, port, queue));
         }
     }
 
@@ -135,20 +136,20 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "master", "br0");
     }
 
-    /** Assigns an IP address to the switch and returns it. A command {@linkplain #onSwitch on the switch} can then reach all hosts. */
-    public String addressSwitch() {
+    /** Assigns an IP address to the switch and returns it. A command {@linkplain #switchRunner on the switch} can then reach all hosts. */
+    public String assignSwitchAddress() {
         Shell.run("ip", "-n", switchNamespace, "address", "add", SWITCH_ADDRESS + "/16", "dev", "br0");
         Shell.run("ip", "-n", switchNamespace, "link", "set", "lo", "up");
         return SWITCH_ADDRESS;
     }
 
     /** Returns the runner for the switch. A command run with it gets a separate mount namespace. */
-    public List<String> onSwitch() {
+    public List<String> switchRunner() {
         return List.of("ip", "netns", "exec", switchNamespace);
     }
 
-    /** Like {@link #on}, but the command stays in the mount namespace of its caller. */
-    public List<String> enter(int host) {
+    /** Like {@link #runner}, but the command stays in the mount namespace of its caller. */
+    public List<String> nsenterRunner(int host) {
         return List.of("nsenter", "--net=/var/run/netns/" + hosts.get(host));
     }
 
@@ -157,7 +158,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         return Stream.concat(hosts.stream(), Stream.of(switchNamespace)).toList();
     }
 
-    private static void add(String namespace, String device, List<String> queue) {
+    private static void addQdisc(String namespace, String device, List<String> queue) {
         Shell.run("tc", "-n", namespace, "qdisc", "add", "dev", device, queue);
     }
 
@@ -165,7 +166,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
      * Returns the {@code tc} arguments for the qdiscs at one end of a link. netem is the parent of tbf, because tbf ignores its
      * latency limit when it has a child qdisc.
      */
-    static List<List<String>> queues(BitRate rate, Duration delay) {
+    static List<List<String>> qdiscs(BitRate rate, Duration delay) {
         long burst = Math.max(BURST_BYTES_MIN, rate.bitsPerSecond() / 8 * BURST.toMillis() / 1000);
         List<String> limit = List.of(
                 "handle",
@@ -196,21 +197,21 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     }
 
     @Override
-    public List<String> on(int host) {
+    public List<String> runner(int host) {
         return List.of("ip", "netns", "exec", hosts.get(host));
     }
 
     @Override
     public long sentBytes(int host) {
-        return queuedBytes(hosts.get(host), "eth0");
+        return transmittedBytes(hosts.get(host), "eth0");
     }
 
     /** Returns the bytes that the switch has sent to a host so far, with all headers. */
     public long receivedBytes(int host) {
-        return queuedBytes(switchNamespace, port(host));
+        return transmittedBytes(switchNamespace, port(host));
     }
 
-    private static long queuedBytes(String namespace, String device) {
+    private static long transmittedBytes(String namespace, String device) {
         String printed = Shell.run("tc", "-n", namespace, "-s", "-j", "qdisc", "show", "dev", device);
         for (JsonNode discipline : JsonTrees.parse(printed)) {
             if (discipline.path("root").asBoolean()) {

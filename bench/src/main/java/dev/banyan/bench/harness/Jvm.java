@@ -19,7 +19,7 @@ public record Jvm(List<String> options, List<String> runner) {
     /** Returns a JVM with the options and the class archive of {@code banyan node}, except for its heap sizes. */
     public static Jvm tuned(String... options) {
         List<String> all = new ArrayList<>(List.of("-XX:+UseSerialGC", FEW_LEAK_SAMPLES));
-        all.addAll(List.of(fromLauncher("banyan.bench.jvm")));
+        all.addAll(List.of(launcherOptions("banyan.bench.jvm")));
         String archive = System.getProperty("banyan.classes");
         if (archive != null) {
             all.addAll(List.of(
@@ -33,7 +33,7 @@ public record Jvm(List<String> options, List<String> runner) {
 
     /** Like {@link #tuned}, with the heap sizes of {@code banyan node}. */
     public static Jvm asNode() {
-        return tuned(fromLauncher("banyan.bench.heap"));
+        return tuned(launcherOptions("banyan.bench.heap"));
     }
 
     /** Returns a copy that runs on another host. The runner must exec its command, so that the worker keeps the pid. */
@@ -42,7 +42,7 @@ public record Jvm(List<String> options, List<String> runner) {
     }
 
     /** The launcher passes options in system properties, separated by semicolons. */
-    private static String[] fromLauncher(String property) {
+    private static String[] launcherOptions(String property) {
         String options = System.getProperty(property);
         return options == null ? new String[0] : options.split(";");
     }

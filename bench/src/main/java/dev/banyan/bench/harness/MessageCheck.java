@@ -10,9 +10,9 @@ public final class MessageCheck {
     private static final String PADDING = ".".repeat(96);
 
     private final int expected;
-    private final boolean faults;
+    private final boolean allowInterruptions;
     private int received;
-    private long receivedNanos;
+    private long lastReceivedNanos;
     private long longestPauseNanos;
     private String violation = "";
 
@@ -20,9 +20,9 @@ public final class MessageCheck {
         this(MESSAGES, false);
     }
 
-    /** @param faults whether the test kills nodes; if so, an interruption that loses no message is not a violation */
-    public MessageCheck(int expected, boolean faults) {
-        this.faults = faults;
+    /** @param allowInterruptions whether the test kills nodes; if so, an interruption that loses no message is not a violation */
+    public MessageCheck(int expected, boolean allowInterruptions) {
+        this.allowInterruptions = allowInterruptions;
         this.expected = expected;
     }
 
@@ -34,22 +34,22 @@ public final class MessageCheck {
     public synchronized void received(String message) {
         if (!isComplete() && message.equals(message(received + 1))) {
             long now = System.nanoTime();
-            longestPauseNanos = received == 0 ? 0 : Math.max(longestPauseNanos, now - receivedNanos);
-            receivedNanos = now;
+            longestPauseNanos = received == 0 ? 0 : Math.max(longestPauseNanos, now - lastReceivedNanos);
+            lastReceivedNanos = now;
             received++;
         } else {
-            violated("received '" + message.replace(PADDING, "") + "' after message " + received);
+            recordViolation("received '" + message.replace(PADDING, "") + "' after message " + received);
         }
     }
 
-    void interrupted() {
-        if (!faults) {
-            violated("was interrupted");
+    void onInterruption() {
+        if (!allowInterruptions) {
+            recordViolation("was interrupted");
         }
     }
 
     /** Records a violation, unless there is an earlier one. */
-    synchronized void violated(String how) {
+    synchronized void recordViolation(String how) {
         if (violation.isEmpty()) {
             violation = how;
         }

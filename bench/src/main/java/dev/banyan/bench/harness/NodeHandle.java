@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The operations of a node, whether embedded or standalone. Methods block unless they return a future. */
 public interface NodeHandle {
     /** The name of the topic, the state table and the deployment that these operations use. */
-    String CHANNEL = "fleet";
+    String FLEET_NAME = "fleet";
 
     /**
      * A node's position in the tree.
@@ -74,15 +74,15 @@ public interface NodeHandle {
     List<String> names();
 
     /** Returns the names of the members that responded to a survey. */
-    List<String> survey();
+    List<String> surveyedNames();
 
     /** Starts to send a file to all members. A limit of 0 means none. */
     void send(Path file, long limitBitsPerSecond);
 
     /** Removes the rate limit of the latest transfer. */
-    void unlimit();
+    void removeLimit();
 
-    Sending sending();
+    Sending transferStatus();
 
     /** Subscribes to new messages, or resumes a durable name. The future completes when the subscription is ready. */
     CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
@@ -94,12 +94,12 @@ public interface NodeHandle {
     Acknowledged publish(int subscribers, Duration timeout);
 
     /** Sets this node's value in the state table. */
-    void put(String value);
+    void putState(String value);
 
     /** Returns a member's value in this node's replica of the state table; empty if there is none. */
-    String valueOf(String member);
+    String stateOf(String member);
 
-    /** Starts a deployment named {@link #CHANNEL}. */
+    /** Starts a deployment named {@link #FLEET_NAME}. */
     void deploy(Path directory, DeployOptions options);
 
     /** Queries all members about the deployment that {@link #deploy} started. */

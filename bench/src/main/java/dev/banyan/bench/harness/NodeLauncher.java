@@ -14,18 +14,18 @@ import java.util.stream.Stream;
  * Builds the command lines of one standalone node.
  *
  * @param runner the command prefix that selects the host
- * @param directory has the layout that {@code banyan init} creates: {@code node.conf}, {@code state} and {@code received}
+ * @param directory has the layout that {@code banyan init} creates: {@code node.conf}, {@code stateDirectory} and {@code receivedDirectory}
  */
 public record NodeLauncher(String name, Installation installation, List<String> runner, Path directory) {
-    public Path config() {
+    public Path configFile() {
         return directory.resolve("node.conf");
     }
 
-    public Path state() {
+    public Path stateDirectory() {
         return directory.resolve("state");
     }
 
-    public Path received() {
+    public Path receivedDirectory() {
         return directory.resolve("received");
     }
 
@@ -33,18 +33,18 @@ public record NodeLauncher(String name, Installation installation, List<String> 
     public NodeLauncher configure(Map<String, Object> settings) {
         Map<String, Object> all = new TreeMap<>(settings);
         all.put("banyan.name", name);
-        all.put("banyan.state-directory", state().toString());
+        all.put("banyan.state-directory", stateDirectory().toString());
         try {
             Files.createDirectories(directory);
             Files.writeString(
-                    config(),
+                    configFile(),
                     ConfigFactory.parseMap(all)
                             .root()
                             .render(ConfigRenderOptions.concise()
                                     .setFormatted(true)
                                     .setJson(false)));
         } catch (IOException e) {
-            throw new BenchException("cannot write " + config() + ": " + e, e);
+            throw new BenchException("cannot write " + configFile() + ": " + e, e);
         }
         return this;
     }
@@ -58,12 +58,12 @@ public record NodeLauncher(String name, Installation installation, List<String> 
 
     /** Returns a command, such as {@code status}, that connects to this node. {@link Shell#words} converts the arguments. */
     public List<String> command(Object... arguments) {
-        return banyan(Shell.words(arguments), "--node", config());
+        return banyan(Shell.words(arguments), "--node", configFile());
     }
 
     /** Prepares the node's process, with further options of {@code banyan node}. */
-    public ProcessBuilder builder(List<String> options) {
-        return ChildProcess.isolated(banyan("node", "--config", config(), options));
+    public ProcessBuilder processBuilder(List<String> options) {
+        return ChildProcess.isolated(banyan("node", "--config", configFile(), options));
     }
 
     private List<String> banyan(Object... arguments) {

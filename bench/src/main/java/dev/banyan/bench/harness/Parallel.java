@@ -33,7 +33,7 @@ public final class Parallel {
     }
 
     /** Runs a task on a new daemon thread. An I/O error is logged and ends the thread. */
-    public static Thread daemon(String name, Task task) {
+    public static Thread startDaemon(String name, Task task) {
         Thread thread = newThread(name, () -> {
             try {
                 task.run();
@@ -46,7 +46,7 @@ public final class Parallel {
     }
 
     /** Returns an executor that runs its tasks in order, and has a thread only while it is in use. */
-    public static Executor serial(String name) {
+    public static Executor serialExecutor(String name) {
         return new ThreadPoolExecutor(
                 0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> newThread(name, task));
     }
@@ -68,7 +68,7 @@ public final class Parallel {
                         throw new BenchException(name + " failed: " + e, e);
                     }
                 },
-                work -> daemon(name, work::run));
+                work -> startDaemon(name, work::run));
     }
 
     /**

@@ -21,13 +21,13 @@ public final class Ports implements AutoCloseable {
     private static final int DEFAULT_EPHEMERAL_FIRST = 32_768;
 
     /** Well-known services, including Banyan's example configurations, use lower ports. */
-    private static final int FIRST = 20_000;
+    private static final int FIRST_PORT = 20_000;
 
-    private static final int BLOCK = 250;
+    private static final int BLOCK_SIZE = 250;
 
     private final int end = Math.min(DEFAULT_EPHEMERAL_FIRST, ephemeralFirst());
     private final List<ServerSocket> reservations = new ArrayList<>();
-    private int next = FIRST;
+    private int next = FIRST_PORT;
 
     /**
      * Returns a port that is free now.
@@ -38,16 +38,16 @@ public final class Ports implements AutoCloseable {
         while (next < end) {
             int port = next++;
             Optional<ServerSocket> socket = listen(port);
-            if (port % BLOCK == 0) {
-                socket.ifPresentOrElse(reservations::add, () -> next = port + BLOCK);
+            if (port % BLOCK_SIZE == 0) {
+                socket.ifPresentOrElse(reservations::add, () -> next = port + BLOCK_SIZE);
             } else if (socket.isPresent()) {
                 release(socket.get());
                 return port;
             }
         }
         throw new BenchException(
-                "there are not enough free ports between " + FIRST + " and the ephemeral range, which starts at " + end
-                        + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
+                "there are not enough free ports between " + FIRST_PORT + " and the ephemeral range, which starts at "
+                        + end + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
     }
 
     private static int ephemeralFirst() {

@@ -22,7 +22,7 @@ public final class RunDirectory implements AutoCloseable {
      * Arguments: the directory, or "" to keep it; then the namespaces. Each input line lists the processes that may
      * still write to the directory. They end by themselves when this JVM does, and the script waits up to 10 s for them.
      */
-    private static final String CLEAN_UP = """
+    private static final String CLEAN_UP_SCRIPT = """
             trap '' HUP INT TERM
             while read -r line; do pids=$line; done
             tries=100
@@ -66,7 +66,7 @@ public final class RunDirectory implements AutoCloseable {
             List<String> command = new ArrayList<>();
             // In a separate session, the cleaner survives a SIGKILL of the whole process group.
             Programs.find("setsid").ifPresent(setsid -> command.add(setsid.toString()));
-            command.addAll(List.of("sh", "-c", CLEAN_UP, "sh", keep ? "" : root.toString()));
+            command.addAll(List.of("sh", "-c", CLEAN_UP_SCRIPT, "sh", keep ? "" : root.toString()));
             command.addAll(namespaces);
             cleaner = new ProcessBuilder(command)
                     .redirectErrorStream(true)
@@ -91,7 +91,7 @@ public final class RunDirectory implements AutoCloseable {
     }
 
     /** Sets the processes that must end before the directory is removed. */
-    public synchronized void usedBy(List<Long> pids) {
+    public synchronized void setProcesses(List<Long> pids) {
         try {
             String line = pids.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
             cleaner.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));

@@ -39,13 +39,13 @@ public final class StandaloneNode implements NodeHandle {
     private final AdminClient admin;
     private final ChildProcess process;
     private int socketsPeak;
-    private String transfer = "";
+    private String transferId = "";
 
     /** Starts the node with further options of {@code banyan node}, without waiting for it. */
     public StandaloneNode(NodeLauncher launcher, Path log, String... options) {
         this.launcher = launcher;
         admin = AdminClient.of(launcher);
-        process = ChildProcess.start(launcher.name(), launcher.builder(List.of(options)), log);
+        process = ChildProcess.start(launcher.name(), launcher.processBuilder(List.of(options)), log);
     }
 
     public NodeLauncher launcher() {
@@ -68,18 +68,18 @@ public final class StandaloneNode implements NodeHandle {
                                 .statusCode()
                         == 200;
         return healthy
-                ? Optional.of(admin.json("/v1/status").path("controlAddress").asText())
+                ? Optional.of(admin.getJson("/v1/status").path("controlAddress").asText())
                 : Optional.empty();
     }
 
     /** Returns the number of nodes in the tree, as this node reports it; 0 until it listens. */
     public int treeSize() throws IOException {
-        return admin.readCredentials() ? admin.json("/v1/tree").path("nodes").size() : 0;
+        return admin.readCredentials() ? admin.getJson("/v1/tree").path("nodes").size() : 0;
     }
 
     /** Creates the client that Banyan's commands use. It is not cached, because the node writes its address and token only once started. */
     private dev.banyan.server.cli.client.AdminClient client() {
-        return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.config(), List.of()));
+        return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.configFile(), List.of()));
     }
 
     @Override
@@ -114,25 +114,25 @@ public final class StandaloneNode implements NodeHandle {
     }
 
     @Override
-    public List<String> survey() {
+    public List<String> surveyedNames() {
         return client().tree().nodes().stream().map(TreeReport.Node::name).toList();
     }
 
     @Override
     public void send(Path file, long limitBitsPerSecond) {
-        transfer = client().transfers()
+        transferId = client().transfers()
                 .send(file, Optional.empty(), SendOptions.defaults().withLimit(limitBitsPerSecond))
                 .id();
     }
 
     @Override
-    public void unlimit() {
-        client().transfers().limit(transfer, new BitRate(0));
+    public void removeLimit() {
+        client().transfers().setLimit(transferId, new BitRate(0));
     }
 
     @Override
-    public Sending sending() {
-        SendReport report = client().transfers().progress(transfer);
+    public Sending transferStatus() {
+        SendReport report = client().transfers().progress(transferId);
         Map<String, String> missing = new TreeMap<>();
         report.missing().forEach(member -> missing.put(member.member(), member.outcome() + " " + member.detail()));
         return new Sending(report.done(), report.verified(), report.verifiedBytes(), report.bytesSent(), missing);
@@ -146,7 +146,7 @@ public final class StandaloneNode implements NodeHandle {
                 .subscribe(
                         topic, durableName.map(name -> Map.of("durable", name)).orElse(Map.of("from", "latest")));
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
-        Parallel.daemon("subscriber", () -> {
+        Parallel.startDaemon("subscriber", () -> {
             try {
                 lines.forEach(line -> {
                     TopicLine parsed = Json.read(line, TopicLine.class);
@@ -156,17 +156,17 @@ public final class StandaloneNode implements NodeHandle {
                         case TopicLine.ENDED, TopicLine.REPLAYED -> {}
                         case TopicLine.GAP -> {
                             if (TopicLine.INTERRUPTED.equals(parsed.cause())) {
-                                check.interrupted();
+                                check.onInterruption();
                             } else {
-                                check.violated("received " + line);
+                                check.recordViolation("received " + line);
                             }
                         }
-                        default -> check.violated("received " + line);
+                        default -> check.recordViolation("received " + line);
                     }
                     return !check.isComplete();
                 });
             } catch (CommandFailedException e) {
-                check.violated(String.valueOf(e.getMessage()));
+                check.recordViolation(String.valueOf(e.getMessage()));
                 ready.completeExceptionally(e);
             }
         });
@@ -178,7 +178,7 @@ public final class StandaloneNode implements NodeHandle {
         AtomicReference<PublishReport.OfMessage> receipt = new AtomicReference<>();
         client().topics()
                 .publish(
-                        CHANNEL,
+                        FLEET_NAME,
                         sink -> {
                             for (int number = 1; number <= MessageCheck.MESSAGES; number++) {
                                 sink.accept(MessageCheck.message(number).getBytes(StandardCharsets.UTF_8));
@@ -208,15 +208,15 @@ public final class StandaloneNode implements NodeHandle {
     }
 
     @Override
-    public void put(String value) {
-        client().state().put(CHANNEL, value);
+    public void putState(String value) {
+        client().state().put(FLEET_NAME, value);
     }
 
     @Override
-    public String valueOf(String member) {
-        return client().state().values(CHANNEL).stream()
+    public String stateOf(String member) {
+        return client().state().values(FLEET_NAME).stream()
                 .filter(line -> member.equals(line.member()))
-                .map(ValueLine::shown)
+                .map(ValueLine::displayText)
                 .findFirst()
                 .orElse("");
     }
@@ -224,13 +224,13 @@ public final class StandaloneNode implements NodeHandle {
     @Override
     public void deploy(Path directory, DeployOptions options) {
         DeploymentReport unused = client().deployments()
-                .deployment(directory, CHANNEL, options)
+                .prepareDeployment(directory, FLEET_NAME, options)
                 .start()
                 .get();
     }
 
     @Override
     public DeploymentReport deployment() {
-        return client().deployments().status(CHANNEL);
+        return client().deployments().status(FLEET_NAME);
     }
 }

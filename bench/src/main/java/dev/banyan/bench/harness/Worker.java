@@ -61,14 +61,14 @@ public final class Worker<T> {
     private final Queue<CompletableFuture<Reading<?>>> pending = new ConcurrentLinkedQueue<>();
 
     /** Writes the requests, because a large one can fill the pipe, and would then block the caller while the JVM starts. */
-    private final Executor writer = Parallel.serial("requests");
+    private final Executor writer = Parallel.serialExecutor("requests");
 
     private volatile boolean exited;
 
     Worker(ChildProcess process, Factory<T> factory) {
         this.process = process;
         write(encode(factory));
-        Parallel.daemon("responses-" + name(), this::readResponses);
+        Parallel.startDaemon("responses-" + name(), this::readResponses);
     }
 
     public String name() {
@@ -154,7 +154,7 @@ public final class Worker<T> {
                 new BufferedReader(new InputStreamReader(process.stdout(), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(Wire.PREFIX)) {
-                    complete(Wire.decode(line));
+                    completeOldest(Wire.decode(line));
                 } else {
                     LOG.debug("{} printed: {}", name(), line);
                 }
@@ -167,7 +167,7 @@ public final class Worker<T> {
         }
     }
 
-    private void complete(Object response) {
+    private void completeOldest(Object response) {
         if (response instanceof Wire.Failure failure) {
             pending.remove()
                     .completeExceptionally(

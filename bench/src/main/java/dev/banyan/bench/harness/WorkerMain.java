@@ -31,7 +31,7 @@ public final class WorkerMain {
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();
         // A separate thread reads the input, so that the worker halts at the end of the input even while a request
         // blocks.
-        Parallel.daemon("requests", () -> {
+        Parallel.startDaemon("requests", () -> {
             try {
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))
                         .lines()

@@ -35,7 +35,7 @@ public final class Latencies {
     }
 
     /** Merges {@link #encoded} histograms, and returns the percentiles of the result. */
-    public static Figures together(Collection<String> encoded) {
+    public static Figures merge(Collection<String> encoded) {
         Histogram all = new Histogram(NANOS_MAX, DIGITS);
         try {
             for (String one : encoded) {

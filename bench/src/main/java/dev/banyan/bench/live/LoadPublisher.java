@@ -43,7 +43,7 @@ public final class LoadPublisher {
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     public void flood(int sizeBytes) {
         stopped = false;
-        flood = Parallel.daemon("flood", () -> {
+        flood = Parallel.startDaemon("flood", () -> {
             byte[] message = new byte[sizeBytes];
             ByteBuffer layout = ByteBuffer.wrap(message);
             while (!stopped) {

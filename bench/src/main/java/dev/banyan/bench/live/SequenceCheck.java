@@ -56,7 +56,7 @@ public final class SequenceCheck {
             reordered++;
         }
         next = Math.max(next, number + 1);
-        shift(ahead.nextClearBit(0));
+        advanceWindow(ahead.nextClearBit(0));
         return true;
     }
 
@@ -69,7 +69,7 @@ public final class SequenceCheck {
         next = Math.max(next, lowWaterMark);
     }
 
-    private void shift(int count) {
+    private void advanceWindow(int count) {
         if (count > 0) {
             lowWaterMark += count;
             ahead = ahead.get(count, Math.max(count, ahead.length()));

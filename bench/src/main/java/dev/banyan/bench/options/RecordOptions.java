@@ -22,7 +22,7 @@ public final class RecordOptions<O> {
     /** Picocli's value of {@link Option#defaultValue} if the annotation gives none. */
     private static final String NO_DEFAULT = "__no_default_value__";
 
-    private static final Map<Class<?>, Object> ABSENT =
+    private static final Map<Class<?>, Object> VALUE_IF_ABSENT =
             Map.of(boolean.class, false, List.class, List.of(), Optional.class, Optional.empty());
 
     private final Class<O> type;
@@ -69,7 +69,7 @@ public final class RecordOptions<O> {
                 .description(declared.description())
                 .splitRegex(declared.split())
                 .type(component.getType())
-                .initialValue(ABSENT.get(component.getType()))
+                .initialValue(VALUE_IF_ABSENT.get(component.getType()))
                 .converters(Stream.of(declared.converter())
                         .map(RecordOptions::create)
                         .toArray(ITypeConverter<?>[]::new));

@@ -28,7 +28,7 @@ public record ForestScenario(
     /** Planning takes quadratic time. */
     public static final int MEMBERS_MAX = 5_000;
 
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     public ForestScenario {
         if (topology.size() > MEMBERS_MAX) {
@@ -50,10 +50,10 @@ public record ForestScenario(
     public ForestMetrics run() {
         ForestRoster roster = ForestRoster.uniform(topology.size(), source, limit);
         Forest forest = Forest.plan(topology::oneWayNanos, roster, settings);
-        DelayRatios compared = compare(forest);
+        DelayRatios compared = compareToCompactTree(forest);
         return new ForestMetrics(
                 roster.size(),
-                topology.place(source),
+                topology.locationName(source),
                 settings.stripes(),
                 limit,
                 max(forest, member -> children(forest, member)),
@@ -61,7 +61,7 @@ public record ForestScenario(
                 millis((double) maxDelayNanos(forest)),
                 compared.ofMean(),
                 compared.ofMax(),
-                backups(forest),
+                backupShare(forest),
                 IntStream.range(0, forest.stripeCount())
                         .mapToObj(s -> new StripeFigures(
                                 forest.interiorCount(s),
@@ -69,10 +69,10 @@ public record ForestScenario(
                                 millis(forest.meanDelayNanos(s)),
                                 millis((double) forest.maxDelayNanos(s))))
                         .toList(),
-                afterLeaves(forest));
+                afterDepartures(forest));
     }
 
-    private @Nullable LeaveFigures afterLeaves(Forest forest) {
+    private @Nullable LeaveFigures afterDepartures(Forest forest) {
         List<Integer> leavers = leavers(forest.roster());
         if (leavers.isEmpty()) {
             return null;
@@ -80,8 +80,8 @@ public record ForestScenario(
         ForestRoster survivors = forest.roster().without(leavers);
         Forest after = forest.replan(topology::oneWayNanos, survivors, settings);
         int edges = settings.stripes() * (survivors.size() - 1);
-        int changed = after.changedEdges(forest);
-        DelayRatios compared = compare(after);
+        int changed = after.countChangedEdges(forest);
+        DelayRatios compared = compareToCompactTree(after);
         return new LeaveFigures(
                 leavers.size(),
                 edges,
@@ -117,7 +117,7 @@ public record ForestScenario(
         return lost;
     }
 
-    private BigDecimal backups(Forest forest) {
+    private BigDecimal backupShare(Forest forest) {
         int edges = 0;
         int backed = 0;
         for (int s = 0; s < forest.stripeCount(); s++) {
@@ -161,7 +161,7 @@ public record ForestScenario(
     private record DelayRatios(
             @Nullable BigDecimal ofMean, @Nullable BigDecimal ofMax) {}
 
-    private DelayRatios compare(Forest forest) {
+    private DelayRatios compareToCompactTree(Forest forest) {
         List<Integer> members = forest.roster().members();
         CompactTree compact = CompactTree.of(
                 (from, to) -> topology.oneWayNanos(members.get(from), members.get(to)),
@@ -181,6 +181,6 @@ public record ForestScenario(
     }
 
     private static BigDecimal millis(double nanos) {
-        return Rounded.of(nanos / MILLI_NANOS);
+        return Rounded.of(nanos / NANOS_PER_MILLI);
     }
 }

@@ -17,6 +17,6 @@ final class ControlBytes {
             }
             rates[member] = bytes / seconds;
         }
-        return Rounded.percentiles(rates);
+        return Rounded.percentilesOrZero(rates);
     }
 }

@@ -11,22 +11,22 @@ final class Convergence {
     private static final double CONVERGED_QUALITY = 0.95;
 
     private static final int SAMPLES_MAX = 200;
-    private static final long SECONDS_MIN = 2;
+    private static final long INTERVAL_SECONDS_MIN = 2;
 
     /** The number of members in the tree, and their mean delay from the source, at one virtual second. */
     record Sample(long second, int joined, double meanDelayNanos) {}
 
     private final SimulationPlan plan;
-    private final long everySeconds;
+    private final long intervalSeconds;
     private final List<Sample> samples = new ArrayList<>();
 
     Convergence(SimulationPlan plan) {
         this.plan = plan;
-        this.everySeconds = Math.max(SECONDS_MIN, plan.duration().toSeconds() / SAMPLES_MAX);
+        this.intervalSeconds = Math.max(INTERVAL_SECONDS_MIN, plan.duration().toSeconds() / SAMPLES_MAX);
     }
 
     boolean isDue(long second) {
-        return second % everySeconds == 0 && second <= plan.duration().toSeconds();
+        return second % intervalSeconds == 0 && second <= plan.duration().toSeconds();
     }
 
     void sample(long second, PathQuality quality) {
@@ -52,7 +52,7 @@ final class Convergence {
         for (Sample sample : samples) {
             boolean allJoined = sample.joined() == plan.members();
             if (sample.second() >= joinsEnd && !(allJoined && sample.meanDelayNanos() <= delayMax)) {
-                since = sample.second() + everySeconds;
+                since = sample.second() + intervalSeconds;
             }
         }
         return since > samples.get(samples.size() - 1).second() ? null : Rounded.of(since - joinsEnd);

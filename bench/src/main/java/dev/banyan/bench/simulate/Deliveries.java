@@ -29,7 +29,7 @@ final class Deliveries {
 
     private final SimGroup group;
     private final SimulationWorld world;
-    private final List<Delivery> done = new ArrayList<>();
+    private final List<Delivery> finished = new ArrayList<>();
 
     Deliveries(SimGroup group, SimulationWorld world) {
         this.group = group;
@@ -45,8 +45,8 @@ final class Deliveries {
     }
 
     /** Returns the finished packets in the order in which they were sent. */
-    List<Delivery> done() {
-        return List.copyOf(done);
+    List<Delivery> finished() {
+        return List.copyOf(finished);
     }
 
     private void send(long sentNanos) {
@@ -56,7 +56,7 @@ final class Deliveries {
         group.simulation().at(sentNanos + FLIGHT_TIME.toNanos(), "packet flown", () -> {
             expected.and(running());
             got.and(expected);
-            done.add(new Delivery(sentNanos, (double) got.cardinality() / Math.max(1, expected.cardinality())));
+            finished.add(new Delivery(sentNanos, (double) got.cardinality() / Math.max(1, expected.cardinality())));
         });
     }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Faults {
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final Duration ROUND_EVERY = Duration.ofSeconds(100);
-    private static final Duration ROUND = Duration.ofSeconds(10);
+    private static final Duration ROUND_INTERVAL = Duration.ofSeconds(100);
+    private static final Duration WINDOW_LENGTH = Duration.ofSeconds(10);
     private static final Duration PARTITION_TIME = Duration.ofSeconds(60);
     /** A packet sent this long after the faults should reach all members. The target is from NICE's paper. */
     private static final Duration CALM_AFTER = Duration.ofSeconds(30);
@@ -45,14 +45,14 @@ final class Faults {
     private final RandomGenerator random;
     private final List<Window> windows = new ArrayList<>();
     private @Nullable SimPartition partition;
-    private int endedCount;
+    private int failedCount;
 
-    /** @param linkDead the silence after which a link is closed */
-    Faults(SimGroup group, SimulationPlan plan, SimulationWorld world, Duration linkDead) {
+    /** @param linkTimeout the silence after which a link is closed */
+    Faults(SimGroup group, SimulationPlan plan, SimulationWorld world, Duration linkTimeout) {
         this.group = group;
         this.plan = plan;
         this.world = world;
-        this.silenceNanos = linkDead.plus(SILENCE_MARGIN).toNanos();
+        this.silenceNanos = linkTimeout.plus(SILENCE_MARGIN).toNanos();
         this.deliveries = new Deliveries(group, world);
         this.recoveries = new Recoveries(group);
         // The join times are drawn from the unmodified seed, so the faults need a different one.
@@ -64,7 +64,7 @@ final class Faults {
     }
 
     List<Deliveries.Delivery> deliveries() {
-        return deliveries.done();
+        return deliveries.finished();
     }
 
     /** Schedules all faults and probe packets. */
@@ -73,11 +73,11 @@ final class Faults {
         switch (plan.scenario()) {
             case CHURN -> {
                 for (int round = 0; round < Scenario.CHURN_ROUNDS; round++) {
-                    round(begin + round * ROUND_EVERY.toNanos());
+                    scheduleChurnRound(begin + round * ROUND_INTERVAL.toNanos());
                 }
             }
             case CRASH_10, CRASH_30, CRASH_50 -> {
-                windows.add(new Window(begin, begin + ROUND.toNanos()));
+                windows.add(new Window(begin, begin + WINDOW_LENGTH.toNanos()));
                 group.simulation().at(begin, "mass crash", this::massCrash);
             }
             case PARTITION -> {
@@ -92,11 +92,11 @@ final class Faults {
         }
     }
 
-    private void round(long begin) {
-        windows.add(new Window(begin, begin + ROUND.toNanos()));
+    private void scheduleChurnRound(long begin) {
+        windows.add(new Window(begin, begin + WINDOW_LENGTH.toNanos()));
         group.simulation().at(begin, "round of leavers", () -> {
             for (int member : randomMembers(Scenario.CHURN_LEAVERS)) {
-                long at = begin + random.nextLong(ROUND.toNanos());
+                long at = begin + random.nextLong(WINDOW_LENGTH.toNanos());
                 group.simulation().at(at, "silence of " + member, () -> silence(member));
             }
         });
@@ -104,7 +104,7 @@ final class Faults {
 
     private void silence(int member) {
         recoveries.beforeFailureOf(member);
-        endedCount++;
+        failedCount++;
         group.simulation().freeze(member);
         group.simulation()
                 .at(group.simulation().nowNanos() + silenceNanos, "end of " + member, () -> group.crash(member));
@@ -116,7 +116,7 @@ final class Faults {
         // They crash at the same moment, so none of them counts as an orphan of another.
         members.forEach(recoveries::beforeFailureOf);
         members.forEach(group::crash);
-        endedCount += members.size();
+        failedCount += members.size();
     }
 
     private void startPartition() {
@@ -150,15 +150,15 @@ final class Faults {
 
     /** Returns the delivery and recovery measurements; null if there were no faults. */
     @Nullable
-    FaultMetrics figures() {
-        List<Deliveries.Delivery> done = deliveries.done();
+    FaultMetrics metrics() {
+        List<Deliveries.Delivery> done = deliveries.finished();
         if (windows.isEmpty() || done.isEmpty()) {
             return null;
         }
         long lastEnd = windows.get(windows.size() - 1).toNanos();
-        Percentiles recovery = Rounded.percentiles(recoveries.millis());
+        Percentiles recovery = Rounded.percentilesOrZero(recoveries.millis());
         return new FaultMetrics(
-                endedCount,
+                failedCount,
                 Rounded.of(done.stream()
                         .filter(d -> windows.stream().anyMatch(w -> w.contains(d.sentNanos())))
                         .mapToDouble(Deliveries.Delivery::share)
@@ -167,7 +167,7 @@ final class Faults {
                 Rounded.of(minShare(done.stream().mapToDouble(Deliveries.Delivery::share))),
                 Rounded.of(minShare(
                         done.stream().filter(d -> isCalm(d.sentNanos())).mapToDouble(Deliveries.Delivery::share))),
-                Rounded.of(secondsToFull(done, lastEnd)),
+                Rounded.of(secondsToFullDelivery(done, lastEnd)),
                 recoveries.millis().size() + recoveries.pendingCount(),
                 recoveries.pendingCount(),
                 Rounded.of(recovery.at(50)),
@@ -185,7 +185,7 @@ final class Faults {
                 .noneMatch(w -> new Window(w.fromNanos(), w.toNanos() + CALM_AFTER.toNanos()).contains(nanos));
     }
 
-    private static double secondsToFull(List<Deliveries.Delivery> done, long lastEnd) {
+    private static double secondsToFullDelivery(List<Deliveries.Delivery> done, long lastEnd) {
         long lastIncomplete = done.stream()
                 .filter(d -> d.share() < 1)
                 .mapToLong(Deliveries.Delivery::sentNanos)

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** Records the join time of each member, and counts the parent changes after each member's first attachment. */
 final class JoinWatch {
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private final TreeMap<NodeId, Long> startedNanos = new TreeMap<>();
     private final List<Double> joinMillis = new ArrayList<>();
@@ -18,13 +18,13 @@ final class JoinWatch {
         startedNanos.put(node, nowNanos);
     }
 
-    void changed(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
+    void parentChanged(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
         if (change.to().isEmpty()) {
             return;
         }
         Long started = startedNanos.remove(node);
         if (started != null) {
-            joinMillis.add((nowNanos - started) / MILLI_NANOS);
+            joinMillis.add((nowNanos - started) / NANOS_PER_MILLI);
         } else if (!change.from().equals(change.to())) {
             parentChanges++;
         }

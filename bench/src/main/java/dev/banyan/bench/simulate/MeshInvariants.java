@@ -26,7 +26,7 @@ final class MeshInvariants {
      * Checks the living members, and returns the violations that every check so far has found. A group above {@code
      * banyan.tree.narada.member-limit} is exempt, because it has members outside the mesh by design.
      */
-    List<String> remember(List<MeshView> viewsOfLiving) {
+    List<String> check(List<MeshView> viewsOfLiving) {
         views.clear();
         viewsOfLiving.forEach(view -> views.put(view.self(), view));
         found.clear();
@@ -34,7 +34,7 @@ final class MeshInvariants {
             views.values().forEach(this::checkLinks);
             checkConnected();
         }
-        return persistent.remember(found);
+        return persistent.intersect(found);
     }
 
     private void checkLinks(MeshView view) {

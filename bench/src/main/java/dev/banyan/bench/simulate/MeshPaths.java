@@ -55,7 +55,7 @@ final class MeshPaths implements DataPaths {
         NodeId root = from.get().self();
         BitSet forwarded = new BitSet();
         forwarded.set(source);
-        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(sent(from.get(), root, Optional.empty()));
+        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(forward(from.get(), root, Optional.empty()));
         while (!arrivals.isEmpty()) {
             Arrival arrival = arrivals.remove();
             Copy copy = arrival.copy();
@@ -65,7 +65,7 @@ final class MeshPaths implements DataPaths {
             } else {
                 forwarded.set(copy.to());
                 copies.add(copy);
-                arrivals.addAll(sent(arrival.at(), root, Optional.of(sender)));
+                arrivals.addAll(forward(arrival.at(), root, Optional.of(sender)));
             }
         }
         copies.addAll(offRoute);
@@ -78,7 +78,7 @@ final class MeshPaths implements DataPaths {
     }
 
     /** Returns the copies that a member sends, except those to dead members, which cost only the sender and stop within seconds. */
-    private List<Arrival> sent(MeshView member, NodeId source, Optional<NodeId> from) {
+    private List<Arrival> forward(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())
                 .map(at -> new Arrival(member, at))

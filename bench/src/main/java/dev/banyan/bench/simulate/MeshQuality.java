@@ -22,7 +22,7 @@ final class MeshQuality {
         for (int source : paths.members()) {
             PathQuality tree = PathQuality.of(topology, source, paths);
             quality.relativeDelays.add(tree.stretches());
-            quality.trees.add(tree.figures());
+            quality.trees.add(tree.metrics());
         }
         return quality;
     }
@@ -32,11 +32,11 @@ final class MeshQuality {
         return relativeDelays.stream().flatMapToDouble(Arrays::stream).toArray();
     }
 
-    MeshMetrics figures() {
-        Percentiles rdp = Rounded.percentiles(relativeDelays());
-        Percentiles degree = Rounded.percentiles(
+    MeshMetrics metrics() {
+        Percentiles rdp = Rounded.percentilesOrZero(relativeDelays());
+        Percentiles degree = Rounded.percentilesOrZero(
                 degrees.stream().mapToDouble(Integer::doubleValue).toArray());
-        Percentiles stressMax = Rounded.percentiles(
+        Percentiles stressMax = Rounded.percentilesOrZero(
                 trees.stream().mapToDouble(PathMetrics::stressMax).toArray());
         DoubleStream stressMeans =
                 trees.stream().mapToDouble(t -> t.stressMean().doubleValue());

@@ -20,7 +20,7 @@ final class NiceInvariants {
     private final PersistentViolations persistent = new PersistentViolations();
 
     /** Checks the living members, and returns the violations that every check so far has found. */
-    List<String> remember(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
+    List<String> check(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
         clusters.clear();
         clusters.putAll(clustersOfLiving);
         found.clear();
@@ -30,7 +30,7 @@ final class NiceInvariants {
         if (!leadersByLayer.isEmpty() && leadersByLayer.lastEntry().getValue().size() > 1) {
             found.add("the top layer has more than one cluster");
         }
-        return persistent.remember(found);
+        return persistent.intersect(found);
     }
 
     private void findLeaders() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Traces one packet along {@link DataPaths}, and records the delay to each member, and the copies on each link. */
 final class PathQuality {
-    private static final long NEVER = -1;
+    private static final long UNREACHED = -1;
 
     private final Topology topology;
     private final @Nullable TransitStub routers;
@@ -25,7 +25,7 @@ final class PathQuality {
         this.routers = topology instanceof TransitStub graph ? graph : null;
         this.source = source;
         this.delayNanos = new long[topology.size()];
-        Arrays.fill(delayNanos, NEVER);
+        Arrays.fill(delayNanos, UNREACHED);
         delayNanos[source] = 0;
         this.hops = new int[topology.size()];
         this.copiesSent = new int[topology.size()];
@@ -40,7 +40,7 @@ final class PathQuality {
 
     private void send(DataPaths.Copy copy) {
         copiesSent[copy.from()]++;
-        boolean first = delayNanos[copy.to()] == NEVER;
+        boolean first = delayNanos[copy.to()] == UNREACHED;
         if (first) {
             delayNanos[copy.to()] = delayNanos[copy.from()] + topology.oneWayNanos(copy.from(), copy.to());
             hops[copy.to()] = hops[copy.from()];
@@ -55,12 +55,12 @@ final class PathQuality {
 
     /** Whether the member gets the packet; the source always does. */
     boolean isReached(int member) {
-        return delayNanos[member] != NEVER;
+        return delayNanos[member] != UNREACHED;
     }
 
     /** Members that get the packet, the source included. */
     int reachedCount() {
-        return (int) Arrays.stream(delayNanos).filter(d -> d != NEVER).count();
+        return (int) Arrays.stream(delayNanos).filter(d -> d != UNREACHED).count();
     }
 
     /** Over all reached members except the source; 0 if there are none. */
@@ -81,8 +81,8 @@ final class PathQuality {
                 .toArray();
     }
 
-    PathMetrics figures() {
-        Percentiles stretch = Rounded.percentiles(stretches());
+    PathMetrics metrics() {
+        Percentiles stretch = Rounded.percentilesOrZero(stretches());
         Percentiles degree = percentilesOfNonZero(copiesSent);
         Percentiles stress = routers == null ? degree : percentilesOfNonZero(copiesOnLink);
         BigDecimal hopsMean = routers == null
@@ -105,7 +105,7 @@ final class PathQuality {
     }
 
     private static Percentiles percentilesOfNonZero(int[] counts) {
-        return Rounded.percentiles(
+        return Rounded.percentilesOrZero(
                 Arrays.stream(counts).filter(c -> c > 0).asDoubleStream().toArray());
     }
 }

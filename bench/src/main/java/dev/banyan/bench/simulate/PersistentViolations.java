@@ -14,7 +14,7 @@ final class PersistentViolations {
     private @Nullable Set<String> persistent;
 
     /** Adds the violations of one check, and returns those that every check so far has found. */
-    List<String> remember(Collection<String> found) {
+    List<String> intersect(Collection<String> found) {
         if (persistent == null) {
             persistent = new TreeSet<>(found);
         }

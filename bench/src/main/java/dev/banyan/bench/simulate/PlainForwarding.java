@@ -21,7 +21,7 @@ record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, d
             BuilderProtocol protocol, SimulationWorld world, SortedMap<NodeId, WatchedBuilder> builders) {
         if (protocol == BuilderProtocol.NICE) {
             PathQuality paths = PathQuality.of(world.topology(), world.source(), NicePaths.of(builders));
-            return new PlainForwarding(paths.figures(), null, paths.stretches());
+            return new PlainForwarding(paths.metrics(), null, paths.stretches());
         }
         List<MeshView> views = builders.values().stream()
                 .map(WatchedBuilder::mesh)
@@ -31,6 +31,6 @@ record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, d
             return new PlainForwarding(null, null, new double[0]);
         }
         MeshQuality mesh = MeshQuality.of(world.topology(), new MeshPaths(views));
-        return new PlainForwarding(null, mesh.figures(), mesh.relativeDelays());
+        return new PlainForwarding(null, mesh.metrics(), mesh.relativeDelays());
     }
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** Measures the time from a parent's failure until each orphan's link to a running parent is open. */
 final class Recoveries {
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private final SimGroup group;
     private final TreeMap<NodeId, Long> orphanedNanos = new TreeMap<>();
@@ -35,14 +35,14 @@ final class Recoveries {
         });
     }
 
-    void changed(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
+    void parentChanged(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
         boolean runs = change.to()
                 .filter(parent ->
                         group.node(parent).isPresent() && !group.simulation().isFrozen(SimNames.index(parent)))
                 .isPresent();
         Long since = runs ? orphanedNanos.remove(node) : null;
         if (since != null) {
-            millis.add((nowNanos - since) / MILLI_NANOS);
+            millis.add((nowNanos - since) / NANOS_PER_MILLI);
         }
     }
 

@@ -15,11 +15,12 @@ public final class Rounded {
         return BigDecimal.valueOf(value).setScale(DECIMALS, RoundingMode.HALF_UP);
     }
 
-    static Percentiles percentiles(double... values) {
+    static Percentiles percentilesOrZero(double... values) {
         return values.length == 0 ? Percentiles.of(0.0) : Percentiles.of(values);
     }
 
-    static Percentiles percentiles(List<Double> values) {
-        return percentiles(values.stream().mapToDouble(Double::doubleValue).toArray());
+    static Percentiles percentilesOrZero(List<Double> values) {
+        return percentilesOrZero(
+                values.stream().mapToDouble(Double::doubleValue).toArray());
     }
 }

@@ -28,7 +28,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
      */
     public static SimulationWorld ofCities(SimulationPlan plan, Optional<String> source) {
         Topology topology = Topology.cities(plan.members(), plan.seed());
-        int member = source.map(name -> SourceChoice.at(topology, name)).orElse(0);
+        int member = source.map(name -> SourceChoice.memberAt(topology, name)).orElse(0);
         return new SimulationWorld(topology, member, 0, sourceOption(source));
     }
 
@@ -41,7 +41,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
      */
     public static SimulationWorld ofTransitStub(SimulationPlan plan, int routers, Optional<String> source) {
         Topology topology = TransitStub.of(plan.members(), routers, plan.seed());
-        int member = source.map(name -> SourceChoice.at(topology, name)).orElse(0);
+        int member = source.map(name -> SourceChoice.memberAt(topology, name)).orElse(0);
         List<String> options =
                 new ArrayList<>(List.of("--topology", "transit-stub", "--routers", Integer.toString(routers)));
         options.addAll(sourceOption(source));
@@ -58,7 +58,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     public static SimulationWorld ofMatrix(
             SimulationPlan plan, LatencyMatrix matrix, String file, Optional<String> source) {
         Topology topology = Topology.ofMatrix(matrix, plan.members(), plan.seed());
-        int member = source.map(name -> SourceChoice.at(topology, name))
+        int member = source.map(name -> SourceChoice.memberAt(topology, name))
                 .orElseGet(() -> SourceChoice.median(matrix::rttNanos, Math.min(plan.members(), matrix.size())));
         List<String> options = new ArrayList<>(List.of("--rtt", file));
         options.addAll(sourceOption(source));
@@ -66,7 +66,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     }
 
     String sourcePlace() {
-        return topology.place(source);
+        return topology.locationName(source);
     }
 
     private static List<String> sourceOption(Optional<String> source) {

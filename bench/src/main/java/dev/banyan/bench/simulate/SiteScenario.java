@@ -127,7 +127,7 @@ public final class SiteScenario {
 
     private List<Row> rows() {
         List<Row> rows = new ArrayList<>();
-        sites.treeEntries(group).forEach((name, entries) -> {
+        sites.enteringEdgeCounts(group).forEach((name, entries) -> {
             List<Integer> inside = sites.membersOf(name);
             boolean hasSource = inside.contains(0);
             rows.add(new Row(

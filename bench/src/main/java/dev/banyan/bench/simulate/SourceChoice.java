@@ -15,9 +15,10 @@ public final class SourceChoice {
      *
      * @throws IllegalArgumentException if no member is there; the message suggests similar location names
      */
-    public static int at(Topology topology, String place) {
-        List<String> places =
-                IntStream.range(0, topology.size()).mapToObj(topology::place).toList();
+    public static int memberAt(Topology topology, String place) {
+        List<String> places = IntStream.range(0, topology.size())
+                .mapToObj(topology::locationName)
+                .toList();
         int member = places.indexOf(place);
         if (member < 0) {
             List<String> near = NearNames.of(places, place);

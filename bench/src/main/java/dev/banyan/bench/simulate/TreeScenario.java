@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 /** One run of {@code banyan simulate}: members join a group and form its tree, and then the faults of the {@link Scenario} occur. */
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
     /** After the run, the group has this many times (heartbeat interval + 1 s) to satisfy the invariants. */
-    private static final int SETTLE_BEATS = 30;
+    private static final int SETTLE_HEARTBEATS = 30;
 
     private final SimulationPlan plan;
     private final SimulationWorld world;
@@ -48,7 +48,7 @@ public final class TreeScenario {
     private final JoinWatch joins = new JoinWatch();
     private final Convergence convergence;
     private final Faults faults;
-    private @Nullable Percentiles control;
+    private @Nullable Percentiles controlBytes;
     private int maxFanOut;
 
     /** Prepares a run. The world must have as many members as the plan. */
@@ -68,8 +68,8 @@ public final class TreeScenario {
         this.convergence = new Convergence(plan);
         this.faults = new Faults(
                 group, plan, world, Duration.ofNanos(settings.liveness().deadAfterNanos()));
-        group.simulation().rerunBy(rerunCommand());
-        group.observe(this::changed);
+        group.simulation().setRerunCommand(rerunCommand());
+        group.observe(this::onTreeEvent);
         scheduleJoins();
         faults.schedule();
     }
@@ -137,14 +137,14 @@ public final class TreeScenario {
         joins.started(group.simulation().nowNanos(), id);
     }
 
-    private void changed(long nowNanos, NodeId node, TreeEvent event) {
+    private void onTreeEvent(long nowNanos, NodeId node, TreeEvent event) {
         if (event instanceof TreeEvent.ChildAttached) {
             int children =
                     group.node(node).map(n -> n.attachment().children().size()).orElse(0);
             maxFanOut = Math.max(maxFanOut, children);
         } else if (event instanceof TreeEvent.ParentChanged change) {
-            joins.changed(nowNanos, node, change);
-            faults.recoveries().changed(nowNanos, node, change);
+            joins.parentChanged(nowNanos, node, change);
+            faults.recoveries().parentChanged(nowNanos, node, change);
         }
     }
 
@@ -162,7 +162,7 @@ public final class TreeScenario {
                 convergence.sample(second, treeQuality());
             }
             if (second == plan.duration().toSeconds()) {
-                control = ControlBytes.perSecond(simulation.metrics(), plan.members(), (double) second);
+                controlBytes = ControlBytes.perSecond(simulation.metrics(), plan.members(), (double) second);
             }
             progress.accept(second);
         }
@@ -170,7 +170,7 @@ public final class TreeScenario {
         PlainForwarding plain = PlainForwarding.of(plan.protocol(), world, livingBuilders());
         SimulationMetrics figures = figures(tree, plain);
         Curves curves = curves(tree, plain);
-        return new SimulationRun(figures, curves, violationAtRest());
+        return new SimulationRun(figures, curves, awaitSettled());
     }
 
     private PathQuality treeQuality() {
@@ -195,14 +195,14 @@ public final class TreeScenario {
     }
 
     /** Runs on until the members form one tree and {@link #structureCheck} passes. Returns the last violation on timeout. */
-    private Optional<String> violationAtRest() {
+    private Optional<String> awaitSettled() {
         Supplier<Optional<String>> structureCheck = structureCheck();
-        long settleSeconds = SETTLE_BEATS * heartbeat().toSeconds() + SETTLE_BEATS;
+        long settleSeconds = SETTLE_HEARTBEATS * heartbeat().toSeconds() + SETTLE_HEARTBEATS;
         Optional<String> violation = Optional.empty();
         for (long second = plan.endSeconds(); second <= plan.endSeconds() + settleSeconds; second++) {
             group.simulation().runUntil(second * SECOND_NANOS);
             Optional<String> unsettled = structureCheck.get();
-            violation = group.notOneTree()
+            violation = group.treeDefect()
                     .map(why -> "the members do not form one tree: " + why)
                     .or(() -> unsettled);
             if (violation.isEmpty()) {
@@ -218,11 +218,11 @@ public final class TreeScenario {
         return switch (plan.protocol()) {
             case NICE -> {
                 NiceInvariants clusters = new NiceInvariants();
-                yield () -> firstViolation("NICE's clusters do not converge: ", clusters.remember(rosters()));
+                yield () -> firstViolation("NICE's clusters do not converge: ", clusters.check(rosters()));
             }
             case NARADA -> {
                 MeshInvariants mesh = new MeshInvariants(settings.builder().narada());
-                yield () -> firstViolation("Narada's mesh does not converge: ", mesh.remember(meshes()));
+                yield () -> firstViolation("Narada's mesh does not converge: ", mesh.check(meshes()));
             }
             case PLANNED -> Optional::empty;
         };
@@ -245,16 +245,16 @@ public final class TreeScenario {
     }
 
     private SimulationMetrics figures(PathQuality tree, PlainForwarding plain) {
-        PathMetrics paths = tree.figures();
+        PathMetrics paths = tree.metrics();
         Optional<CompactTree> compact = compactTree(tree);
-        Percentiles join = Rounded.percentiles(joins.joinMillis());
-        Percentiles known = Rounded.percentiles(livingBuilders().values().stream()
+        Percentiles join = Rounded.percentilesOrZero(joins.joinMillis());
+        Percentiles known = Rounded.percentilesOrZero(livingBuilders().values().stream()
                 .map(builder -> (double) builder.peersKnown().size())
                 .toList());
-        Percentiles remembered = Rounded.percentiles(group.alive().stream()
+        Percentiles remembered = Rounded.percentilesOrZero(group.alive().stream()
                 .map(node -> (double) peersRemembered(node))
                 .toList());
-        Percentiles bytes = control != null ? control : Rounded.percentiles();
+        Percentiles bytes = controlBytes != null ? controlBytes : Rounded.percentilesOrZero();
         return new SimulationMetrics(
                 plan.protocol().settingName(),
                 plan.members(),
@@ -292,17 +292,17 @@ public final class TreeScenario {
                 plan.scenario().toString(),
                 plain.nice(),
                 plain.mesh(),
-                faults.figures());
+                faults.metrics());
     }
 
     private int peersRemembered(SimNode node) {
-        TreeSet<NodeId> remembered = new TreeSet<>(node.attachment().peersRemembered());
+        TreeSet<NodeId> remembered = new TreeSet<>(node.attachment().knownPeers());
         Optional.ofNullable(builders.get(node.id())).ifPresent(builder -> remembered.addAll(builder.peersKnown()));
         return remembered.size();
     }
 
     private double coordinateErrorP50() {
-        return Rounded.percentiles(group.alive().stream()
+        return Rounded.percentilesOrZero(group.alive().stream()
                         .flatMap(node ->
                                 node.attachment().coordinateErrorP50().stream().boxed())
                         .toList())
@@ -327,7 +327,7 @@ public final class TreeScenario {
                 distribution(tree.stretches()),
                 distribution(plain.stretches()),
                 convergence.samples().stream()
-                        .map(s -> new Point(s.second(), s.meanDelayNanos() / MILLI_NANOS))
+                        .map(s -> new Point(s.second(), s.meanDelayNanos() / NANOS_PER_MILLI))
                         .toList(),
                 faults.deliveries().stream()
                         .map(d -> new Point((double) d.sentNanos() / SECOND_NANOS, d.share()))
@@ -338,7 +338,7 @@ public final class TreeScenario {
         if (stretches.length == 0) {
             return List.of();
         }
-        Percentiles stretch = Rounded.percentiles(stretches);
+        Percentiles stretch = Rounded.percentilesOrZero(stretches);
         return IntStream.rangeClosed(0, 100)
                 .mapToObj(percent -> new Point(stretch.at(percent), percent / 100.0))
                 .toList();

@@ -135,7 +135,7 @@ class DemoCommandTest {
     @Test
     void theTreeIsAsciiWhereTheTerminalKnowsNothingElse() {
         RecordedConsole ascii =
-                RecordedConsole.of(new Console.Features(true, false, 80, false, StandardCharsets.US_ASCII));
+                RecordedConsole.of(new Console.TerminalFeatures(true, false, 80, false, StandardCharsets.US_ASCII));
         run(ascii, "--nodes", "3", "--kill", "0");
 
         assertThat(ascii.out()).contains("`- ").doesNotContain("?");

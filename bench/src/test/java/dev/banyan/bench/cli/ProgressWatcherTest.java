@@ -12,9 +12,9 @@ class ProgressWatcherTest {
     void whereNobodyWatchesALineSaysAgainAndAgainWhatIsDoneNow() {
         RecordedConsole console = RecordedConsole.piped();
         try (ProgressWatcher watcher = new ProgressWatcher(console.console(), "bench relay", Duration.ofMillis(1))) {
-            watcher.doing(0, 9, "starting nio");
+            watcher.progress(0, 9, "starting nio");
             assertThat(console.err()).startsWith("bench relay: 0 of 9 done; starting nio\n");
-            watcher.doing(4, 9, "warming up nio");
+            watcher.progress(4, 9, "warming up nio");
 
             String line = "bench relay: 4 of 9 done; warming up nio\n";
             await().until(() -> console.err().contains(line + line));
@@ -26,7 +26,7 @@ class ProgressWatcherTest {
     void inATerminalItIsOneLineOfProgress() {
         RecordedConsole console = RecordedConsole.watched(false);
         try (ProgressWatcher watcher = new ProgressWatcher(console.console(), "relay", Duration.ofMillis(1))) {
-            watcher.doing(4, 9, "nio");
+            watcher.progress(4, 9, "nio");
             await().until(() -> console.err().contains("nio"));
         }
         assertThat(console.err()).doesNotContain("done;");

@@ -23,8 +23,10 @@ class KillPlanTest {
         ObservedTree tree = Worlds.tree(all, Map.of("paris", "zurich", "tokyo", "paris", "lima", "tokyo"));
         TreeSet<String> victims = new TreeSet<>();
         for (long seed = 1; seed <= 40; seed++) {
-            victims.add(
-                    new KillPlan(1, seed).next(tree, receivers).orElseThrow().name());
+            victims.add(new KillPlan(1, seed)
+                    .nextVictim(tree, receivers)
+                    .orElseThrow()
+                    .name());
         }
 
         assertThat(victims).containsExactly("paris", "tokyo");
@@ -35,7 +37,7 @@ class KillPlanTest {
         ObservedTree tree = Worlds.tree(all, Map.of("paris", "zurich", "tokyo", "zurich", "lima", "paris"));
 
         for (long seed = 1; seed <= 40; seed++) {
-            assertThat(new KillPlan(1, seed).next(tree, all)).contains(paris);
+            assertThat(new KillPlan(1, seed).nextVictim(tree, all)).contains(paris);
         }
     }
 
@@ -43,7 +45,7 @@ class KillPlanTest {
     void theNearestReceiverIsKilledIfNoneHasChildren() {
         ObservedTree tree = Worlds.tree(all, Map.of("paris", "zurich", "tokyo", "zurich", "lima", "zurich"));
 
-        assertThat(new KillPlan(1, 5).next(tree, receivers)).contains(paris);
+        assertThat(new KillPlan(1, 5).nextVictim(tree, receivers)).contains(paris);
     }
 
     @Test
@@ -51,7 +53,7 @@ class KillPlanTest {
         List<DemoNode> living = List.of(zurich, tokyo, paris);
         ObservedTree tree = Worlds.tree(living, Map.of("paris", "zurich", "tokyo", "zurich", "lima", "tokyo"));
 
-        assertThat(new KillPlan(1, 5).next(tree, List.of(tokyo, paris))).contains(paris);
+        assertThat(new KillPlan(1, 5).nextVictim(tree, List.of(tokyo, paris))).contains(paris);
     }
 
     @Test
@@ -59,8 +61,8 @@ class KillPlanTest {
         ObservedTree tree = Worlds.tree(all, Map.of("paris", "zurich", "tokyo", "paris", "lima", "tokyo"));
 
         for (long seed = 1; seed <= 40; seed++) {
-            assertThat(new KillPlan(1, seed).next(tree, receivers))
-                    .isEqualTo(new KillPlan(1, seed).next(tree, receivers));
+            assertThat(new KillPlan(1, seed).nextVictim(tree, receivers))
+                    .isEqualTo(new KillPlan(1, seed).nextVictim(tree, receivers));
         }
     }
 
@@ -73,7 +75,7 @@ class KillPlanTest {
         for (int perMille = 0; perMille <= 1000; perMille++) {
             while (plan.due(perMille / 1000.0)) {
                 points.add(perMille);
-                plan.next(tree, receivers);
+                plan.nextVictim(tree, receivers);
             }
         }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LocationTest {
-    private final CityTable table = CityTable.standard();
+    private final CityTable table = CityTable.builtIn();
 
     @Test
     void theSameSeedGivesTheSamePlacesAndAnotherSeedOthers() {

@@ -27,7 +27,7 @@ final class RecordingScreen implements Screen {
     }
 
     @Override
-    public boolean unicode() {
+    public boolean supportsUnicode() {
         return true;
     }
 

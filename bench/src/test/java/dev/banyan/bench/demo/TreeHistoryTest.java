@@ -91,14 +91,18 @@ class TreeHistoryTest {
     @Test
     void aNodeAgreesOnceItsEventsHaveToldWhatItSays() {
         history.addSnapshot(standing("lima", Optional.of("bogota")));
-        assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isTrue();
+        assertThat(history.confirmsAttached(standing("lima", Optional.of("bogota"))))
+                .isTrue();
 
         history.markKilled("bogota", NOW);
-        assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isFalse();
+        assertThat(history.confirmsAttached(standing("lima", Optional.of("bogota"))))
+                .isFalse();
         history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isFalse();
+        assertThat(history.confirmsAttached(standing("lima", Optional.of("zurich"))))
+                .isFalse();
         history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
-        assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isTrue();
+        assertThat(history.confirmsAttached(standing("lima", Optional.of("zurich"))))
+                .isTrue();
     }
 
     private static OverlayEvent moved(Instant at, String from, String to, boolean repair) {

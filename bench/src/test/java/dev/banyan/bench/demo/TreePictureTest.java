@@ -54,12 +54,12 @@ class TreePictureTest {
         assertThat(TreePicture.draw(torn, living, true))
                 .last()
                 .isEqualTo("not connected to the source: Tokyo, Lima, New York");
-        assertThat(torn.missing()).extracting(DemoNode::name).containsExactly("tokyo", "lima", "new-york");
+        assertThat(torn.unattachedNodes()).extracting(DemoNode::name).containsExactly("tokyo", "lima", "new-york");
     }
 
     @Test
     void drawsTheTopOfALargeTreeAndCountsTheRest() {
-        List<DemoNode> many = Location.choose(CityTable.standard(), 250, 1).stream()
+        List<DemoNode> many = Location.choose(CityTable.builtIn(), 250, 1).stream()
                 .map(location -> new DemoNode(location, null, null, null))
                 .toList();
         Map<String, String> parents = new TreeMap<>();

@@ -14,7 +14,7 @@ class WaitsTest {
     private long nanos;
     private double others;
     private final Waits waits =
-            new Waits(Deadline.in(Duration.ofHours(1)), STANDSTILL, screen, () -> nanos, () -> others);
+            new Waits(Deadline.after(Duration.ofHours(1)), STANDSTILL, screen, () -> nanos, () -> others);
     private final Waits.Wait wait = waits.begin();
 
     private boolean overAfter(int seconds, Object moving) {
@@ -38,7 +38,7 @@ class WaitsTest {
         assertThat(overAfter(10, "a")).isFalse();
         assertThat(overAfter(100, "b")).isTrue();
 
-        assertThat(wait.failure("without a place", LIMA))
+        assertThat(wait.timeoutMessage("without a place", LIMA))
                 .isEqualTo("without a place after 71 s: Lima; no progress for 60 s; use fewer --nodes, or check the"
                         + " log with --log-level info");
     }
@@ -53,7 +53,8 @@ class WaitsTest {
 
     @Test
     void endsWithTheTimeOfTheDemoAlsoIfSomethingMoves() {
-        Waits.Wait late = new Waits(Deadline.in(Duration.ZERO), STANDSTILL, screen, () -> nanos, () -> others).begin();
+        Waits.Wait late =
+                new Waits(Deadline.after(Duration.ZERO), STANDSTILL, screen, () -> nanos, () -> others).begin();
 
         assertThat(late.timedOut("a")).isTrue();
         assertThat(late.timedOut("b")).isTrue();
@@ -86,7 +87,7 @@ class WaitsTest {
         others = 0.7;
         overAfter(100, "a");
 
-        assertThat(wait.failure("without a place", LIMA))
+        assertThat(wait.timeoutMessage("without a place", LIMA))
                 .endsWith("other programs use 70 % of this machine's CPU; run the demo again when the machine is idle,"
                         + " or use fewer --nodes");
     }

@@ -59,16 +59,16 @@ class WorkspaceTest {
     void generatedBytesAreTheSameForTheSameSeed() throws IOException {
         try (Workspace one = Workspace.create(parent, false);
                 Workspace two = Workspace.create(parent, false)) {
-            Path first = one.generate(3_000_000, 5);
+            Path first = one.createRandomFile(3_000_000, 5);
 
             assertThat(Files.size(first)).isEqualTo(3_000_000);
-            assertThat(Copies.sha256(two.generate(3_000_000, 5))).isEqualTo(Copies.sha256(first));
+            assertThat(CopyVerifier.sha256(two.createRandomFile(3_000_000, 5))).isEqualTo(CopyVerifier.sha256(first));
         }
     }
 
     private Workspace filled(boolean keep) throws IOException {
         Workspace workspace = Workspace.create(parent, keep);
-        Files.writeString(workspace.directoryOf("lima").resolve("file"), "x");
+        Files.writeString(workspace.createDirectoryFor("lima").resolve("file"), "x");
         return workspace;
     }
 }

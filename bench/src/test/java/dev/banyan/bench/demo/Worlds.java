@@ -15,7 +15,7 @@ final class Worlds {
     private Worlds() {}
 
     static DemoNode node(String city) {
-        City found = CityTable.standard().find(city).orElseThrow();
+        City found = CityTable.builtIn().find(city).orElseThrow();
         return new DemoNode(new Location(city, found), null, null, null);
     }
 

@@ -18,7 +18,7 @@ class DistributeBenchTest {
 
     static final Watcher SILENT = new Watcher() {
         @Override
-        public void doing(int done, int total, String what) {
+        public void progress(int done, int total, String what) {
             // Nobody looks.
         }
 

@@ -41,7 +41,7 @@ class LinkCutTest {
                     new GroupCrew(Contestant.BANYAN, new Crew.Testbed(TestNetwork.quick(network), harness), true);
             crew.start(3);
             Worker<GroupHost> cut = crew.hosts.get(CUT);
-            Path file = crew.nextName(original);
+            Path file = crew.linkUnderNewName(original);
             String name = String.valueOf(file.getFileName());
             long sentBefore = network.sentBytes(0);
 
@@ -74,7 +74,7 @@ class LinkCutTest {
                     .as("copies that the source has sent in the whole run, headers included")
                     .isBetween(1.0, 1.5);
             // Compares all copies with the file.
-            crew.clear(original, file);
+            crew.verifyAndDelete(original, file);
         }
     }
 
@@ -83,6 +83,6 @@ class LinkCutTest {
     }
 
     private static void setLink(HostNetwork network, String state) {
-        Shell.run(network.on(CUT), "ip", "link", "set", "dev", "eth0", state);
+        Shell.run(network.runner(CUT), "ip", "link", "set", "dev", "eth0", state);
     }
 }

@@ -53,7 +53,7 @@ class NetworksChartTest {
     private static String row(Network network) {
         return Stream.of(Tool.BANYAN, Tool.ARIA2, Tool.STAR)
                 .map(tool -> Objects.requireNonNull(network.results().get(tool.label())))
-                .map(result -> NetworksChart.time(result) + " (" + Format.decimal(result.sourceCopies(), 1) + ")"
+                .map(result -> NetworksChart.formatTime(result) + " (" + Format.decimal(result.sourceCopies(), 1) + ")"
                         + (result.unreliable() ? ", unreliable" : ""))
                 .collect(Collectors.joining(
                         " | ",
@@ -65,7 +65,9 @@ class NetworksChartTest {
     void theRecordedRunHasEveryNamedNetwork() throws IOException {
         assertThat(recorded().networks())
                 .extracting(Network::name)
-                .isEqualTo(NetworkShape.named().stream().map(NetworkShape::name).toList());
+                .isEqualTo(NetworkShape.predefined().stream()
+                        .map(NetworkShape::name)
+                        .toList());
     }
 
     @Test

@@ -54,7 +54,7 @@ class NetworksCommandTest {
                         }
 
                         @Override
-                        public Optional<Path> copy(int host) {
+                        public Optional<Path> completedCopy(int host) {
                             return Optional.of(copy);
                         }
                     });

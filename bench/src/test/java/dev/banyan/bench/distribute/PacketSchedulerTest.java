@@ -15,7 +15,8 @@ class PacketSchedulerTest {
     /** A packet of 1,000 bytes takes 1 ms up, 10 ms on the path, and 2 ms down. */
     private static PacketScheduler<Integer> threeHosts(double loss) {
         return new PacketScheduler<>(
-                Collections.nCopies(3, new PacketScheduler.Access(new Rates(8_000_000, 4_000_000), 5 * MILLI)), loss);
+                Collections.nCopies(3, new PacketScheduler.AccessLink(new Rates(8_000_000, 4_000_000), 5 * MILLI)),
+                loss);
     }
 
     private static List<Integer> arrivalMillis(PacketScheduler<Integer> scheduler) {

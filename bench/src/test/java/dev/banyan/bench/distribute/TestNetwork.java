@@ -37,8 +37,8 @@ public final class TestNetwork {
             }
 
             @Override
-            public List<String> on(int host) {
-                return Stream.concat(hosts.on(host).stream(), Stream.of("env", JVM_OPTIONS + "=" + QUICK))
+            public List<String> runner(int host) {
+                return Stream.concat(hosts.runner(host).stream(), Stream.of("env", JVM_OPTIONS + "=" + QUICK))
                         .toList();
             }
 

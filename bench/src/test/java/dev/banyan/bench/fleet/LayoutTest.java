@@ -24,7 +24,7 @@ class LayoutTest {
     void theHalfThatIsKilledHasNeitherTheSourceNorAStore(int nodes, int half) {
         Layout layout = Layout.of(new FleetOptions.Nodes(nodes, 3, true, 250, false), true);
 
-        assertThat(Layout.nodesOf(layout.half()))
+        assertThat(Layout.nodesOf(layout.killedHalf()))
                 .hasSize(half)
                 .doesNotContain(layout.source())
                 .doesNotContainAnyElementsOf(layout.stores());

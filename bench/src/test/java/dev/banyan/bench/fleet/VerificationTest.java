@@ -35,7 +35,7 @@ class VerificationTest {
     }
 
     private static Optional<String> lack(NodeSample... samples) {
-        return Snapshot.of(List.of(samples)).lackOfOneTree(ALL);
+        return Snapshot.of(List.of(samples)).oneTreeProblem(ALL);
     }
 
     @Test
@@ -79,7 +79,7 @@ class VerificationTest {
         Snapshot snapshot = Snapshot.of(List.of(new NodeSample(
                 "b", NodeHandle.Position.UNKNOWN, NodeHandle.Sockets.NONE, check.count(), check.violation())));
 
-        assertThatThrownBy(() -> FeaturePhases.lackOfMessages(snapshot, List.of("b")))
+        assertThatThrownBy(() -> FeaturePhases.missingMessages(snapshot, List.of("b")))
                 .hasMessage("b " + violation);
     }
 

@@ -12,7 +12,7 @@ class HostNetworkTest {
 
     @Test
     void nothingStandsBelowTheQueueThatBoundsTheRate() {
-        List<List<String>> queues = HostNetwork.queues(RATE, Duration.ofMillis(20));
+        List<List<String>> queues = HostNetwork.qdiscs(RATE, Duration.ofMillis(20));
         assertThat(queues).hasSize(2);
         assertThat(queues.get(0)).startsWith("root", "handle", "1:", "netem", "delay", "20.000ms");
         assertThat(queues.get(1)).startsWith("parent", "1:1").contains("tbf").endsWith("latency", "100ms");
@@ -20,7 +20,7 @@ class HostNetworkTest {
 
     @Test
     void withoutADelayThereIsOnlyTheRate() {
-        assertThat(HostNetwork.queues(RATE, Duration.ZERO))
+        assertThat(HostNetwork.qdiscs(RATE, Duration.ZERO))
                 .singleElement()
                 .satisfies(queue -> assertThat(queue).startsWith("root").contains("tbf"));
     }

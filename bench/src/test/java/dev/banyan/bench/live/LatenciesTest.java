@@ -17,7 +17,7 @@ class LatenciesTest {
         slow.add(50_000_000);
         slow.add(50_000_000);
 
-        Latencies.Figures figures = Latencies.together(List.of(fast.encoded(), slow.encoded()));
+        Latencies.Figures figures = Latencies.merge(List.of(fast.encoded(), slow.encoded()));
 
         assertThat(figures.count()).isEqualTo(100);
         assertThat(figures.p50Millis()).isCloseTo(1, within(0.01));
@@ -31,12 +31,11 @@ class LatenciesTest {
         latencies.add(-5);
         latencies.add(Long.MAX_VALUE);
 
-        assertThat(Latencies.together(List.of(latencies.encoded())).count()).isEqualTo(2);
+        assertThat(Latencies.merge(List.of(latencies.encoded())).count()).isEqualTo(2);
     }
 
     @Test
     void nothingHasNoDelays() {
-        assertThat(Latencies.together(List.of(new Latencies().encoded())).count())
-                .isZero();
+        assertThat(Latencies.merge(List.of(new Latencies().encoded())).count()).isZero();
     }
 }

@@ -40,41 +40,41 @@ class MeshInvariantsTest {
 
     @Test
     void aMeshInOnePartIsRight() {
-        assertThat(invariants.remember(List.of(member(0, 1), member(1, 0, 2), member(2, 1))))
+        assertThat(invariants.check(List.of(member(0, 1), member(1, 0, 2), member(2, 1))))
                 .isEmpty();
     }
 
     @Test
     void aMeshMustNotBeInParts() {
-        assertThat(invariants.remember(List.of(member(0, 1), member(1, 0), member(2, 3), member(3, 2))))
+        assertThat(invariants.check(List.of(member(0, 1), member(1, 0), member(2, 3), member(3, 2))))
                 .containsExactly("no path from n0#1 to n2#1", "no path from n0#1 to n3#1");
     }
 
     @Test
     void neighboursAgree() {
-        assertThat(invariants.remember(List.of(member(0, 1), member(1, 0, 2), member(2, 1, 0))))
+        assertThat(invariants.check(List.of(member(0, 1), member(1, 0, 2), member(2, 1, 0))))
                 .containsExactly("n2#1 lists n0#1 as a neighbour, but not vice versa");
     }
 
     @Test
     void nobodyHasMoreLinksThanItMay() {
-        assertThat(invariants.remember(star(NaradaSettings.MAX_DEGREE))).isEmpty();
+        assertThat(invariants.check(star(NaradaSettings.MAX_DEGREE))).isEmpty();
         MeshInvariants fresh = new MeshInvariants(settings);
-        assertThat(fresh.remember(star(NaradaSettings.MAX_DEGREE + 1)))
+        assertThat(fresh.check(star(NaradaSettings.MAX_DEGREE + 1)))
                 .containsExactly("n0#1 has more than " + NaradaSettings.MAX_DEGREE + " links");
     }
 
     @Test
     void theDeadHaveNoLinks() {
-        assertThat(invariants.remember(List.of(member(0, 1, 2), member(1, 0))))
+        assertThat(invariants.check(List.of(member(0, 1, 2), member(1, 0))))
                 .containsExactly("n0#1 has a link to the dead member n2#1");
     }
 
     @Test
     void whatHeldInBetweenIsForgiven() {
         List<MeshView> parted = List.of(member(0), member(1));
-        assertThat(invariants.remember(parted)).isNotEmpty();
-        assertThat(invariants.remember(List.of(member(0, 1), member(1, 0)))).isEmpty();
-        assertThat(invariants.remember(parted)).isEmpty();
+        assertThat(invariants.check(parted)).isNotEmpty();
+        assertThat(invariants.check(List.of(member(0, 1), member(1, 0)))).isEmpty();
+        assertThat(invariants.check(parted)).isEmpty();
     }
 }

@@ -83,7 +83,7 @@ class MeshPathsTest {
     void figuresAreThoseOfAllSources() {
         Topology line = Topology.ofMatrix(MatrixFile.parse("line", "a,b,c\n0,20,20\n20,0,20\n20,20,0"), 3, 1);
 
-        MeshMetrics figures = MeshQuality.of(line, chain()).figures();
+        MeshMetrics figures = MeshQuality.of(line, chain()).metrics();
 
         assertThat(figures.degreeMax()).isEqualTo(2);
         assertThat(figures.degreeMean()).isEqualByComparingTo("1.333");
@@ -103,7 +103,7 @@ class MeshPathsTest {
 
         Topology line = Topology.ofMatrix(MatrixFile.parse("line", "a,b,c\n0,20,20\n20,0,20\n20,20,0"), 3, 1);
         // 0 and 1 still take 2 for a neighbour of 1.
-        assertThat(MeshQuality.of(line, new MeshPaths(views)).figures().pairsReached())
+        assertThat(MeshQuality.of(line, new MeshPaths(views)).metrics().pairsReached())
                 .isEqualByComparingTo("0.667");
     }
 }

@@ -31,7 +31,7 @@ class NiceInvariantsTest {
 
     private List<String> allIn(ClusterRoster roster) {
         roster.members().forEach(member -> clusters.put(member, List.of(roster)));
-        return invariants.remember(clusters);
+        return invariants.check(clusters);
     }
 
     @Test
@@ -54,7 +54,7 @@ class NiceInvariantsTest {
     void theDeadAreInNoCluster() {
         ClusterRoster roster = cluster(0, 4);
         clusters.put(node(0), List.of(roster));
-        assertThat(invariants.remember(clusters)).singleElement().asString().endsWith("contains dead members");
+        assertThat(invariants.check(clusters)).singleElement().asString().endsWith("contains dead members");
     }
 
     @Test

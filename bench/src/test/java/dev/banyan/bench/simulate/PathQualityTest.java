@@ -30,7 +30,7 @@ class PathQualityTest {
     @Test
     void withoutRoutersTheStressIsThatOfRelays() {
         PathMetrics figures = PathQuality.of(LINE, 0, source -> List.of(new Copy(0, 1), new Copy(0, 2), new Copy(1, 3)))
-                .figures();
+                .metrics();
 
         assertThat(figures.stressMax()).isEqualTo(2);
         assertThat(figures.stressMean()).isEqualByComparingTo("1.5");
@@ -44,7 +44,7 @@ class PathQualityTest {
                 LINE, 0, source -> List.of(new Copy(0, 1), new Copy(0, 2), new Copy(1, 2), new Copy(2, 3)));
 
         assertThat(twice.maxDelayNanos()).isEqualTo(30_000_000);
-        assertThat(twice.figures().outDegreeMean()).isEqualByComparingTo("1.333");
+        assertThat(twice.metrics().outDegreeMean()).isEqualByComparingTo("1.333");
     }
 
     @Test
@@ -75,7 +75,7 @@ class PathQualityTest {
                         source -> IntStream.range(1, 10)
                                 .mapToObj(to -> new Copy(0, to))
                                 .toList())
-                .figures();
+                .metrics();
 
         assertThat(star.stressMax())
                 .isEqualTo(copies.values().stream().mapToInt(c -> c).max().orElseThrow());

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * loopback in a temporary directory, and each step has a timeout.
  */
 final class ClassArchiveWarmup {
-    private static final long STEP_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final String LOOPBACK = "127.0.0.1";
     private static final List<String> COMMANDS =
             List.of("status", "member list", "tree", "transfer list", "limits", "journal");
@@ -59,10 +59,10 @@ final class ClassArchiveWarmup {
         int code = 1;
         Path home = Scratch.createDirectory(Scratch.directory(), "banyan-warmup");
         try {
-            DnsCache.shorten();
-            run(home);
+            DnsCache.shortenTtl();
+            warmUpNodes(home);
             LogLevel.off.apply();
-            repair();
+            warmUpTreeRepair();
             warmUpProviders(home);
             code = 0;
         } catch (IOException | RuntimeException e) {
@@ -85,19 +85,19 @@ final class ClassArchiveWarmup {
     }
 
     /** Uses the recommended set-up: an issuer, and an edge node that has joined it with a token. */
-    private static void run(Path home) throws IOException {
+    private static void warmUpNodes(Path home) throws IOException {
         Path coreHome = home.resolve("core");
         Path edgeHome = home.resolve("edge");
         Path core = coreHome.resolve("node.conf");
         Path edge = edgeHome.resolve("node.conf");
-        setUp(coreHome, "init");
+        setUpNode(coreHome, "init");
         try (StandaloneNode issuer = start(core)) {
-            setUp(edgeHome, "join", token(core));
+            setUpNode(edgeHome, "join", createToken(core));
             CompletableFuture<Integer> member = CompletableFuture.supplyAsync(
                     () -> Main.run(Console.silent(), "node", "--config", edge.toString()),
                     task -> new Thread(task, "edge").start());
-            await(issuer.group().awaitMembers(2, Duration.ofSeconds(STEP_SECONDS)));
-            issuer.obstacle();
+            await(issuer.group().awaitMembers(2, Duration.ofSeconds(TIMEOUT_SECONDS)));
+            issuer.healthProblem();
             Path directory = Files.createDirectory(home.resolve("directory"));
             byte[] content = new byte[FILE_BYTES];
             new SplittableRandom(0).nextBytes(content);
@@ -108,19 +108,19 @@ final class ClassArchiveWarmup {
             await(issuer.group().send(Files.write(home.resolve("large"), large)).completion());
             await(issuer.group().topic("news", TopicCodec.text()).publisher().publish("hello"));
             for (String command : COMMANDS) {
-                command(core, command.split(" "));
-                command(edge, (command + " --json").split(" "));
+                runCommand(core, command.split(" "));
+                runCommand(edge, (command + " --json").split(" "));
             }
             await(issuer.group().send(directory).completion());
-            command(core, "send", file.toString(), "--timeout", STEP_SECONDS + "s");
-            get(edge, home.resolve("fetched"));
-            command(edge, "leave");
+            runCommand(core, "send", file.toString(), "--timeout", TIMEOUT_SECONDS + "s");
+            warmUpDownload(edge, home.resolve("fetched"));
+            runCommand(edge, "leave");
             await(member);
         }
     }
 
     /** Runs 'init' or 'join' for a node on free ports of the loopback address. */
-    private static void setUp(Path home, String... words) throws IOException {
+    private static void setUpNode(Path home, String... words) throws IOException {
         InetAddress loopback = InetAddress.getAllByName(LOOPBACK)[0];
         try (ServerSocket link = new ServerSocket(0, 1, loopback);
                 ServerSocket control = new ServerSocket(0, 1, loopback)) {
@@ -137,10 +137,10 @@ final class ClassArchiveWarmup {
         return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
     }
 
-    private static String token(Path issuer) {
+    private static String createToken(Path issuer) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Console console =
-                new Console(out, OutputStream.nullOutputStream(), Console.Features.of(new Properties(), Map.of()));
+        Console console = new Console(
+                out, OutputStream.nullOutputStream(), Console.TerminalFeatures.of(new Properties(), Map.of()));
         Main.run(console, "token", "create", "--quiet", "--node", issuer.toString());
         return out.toString(StandardCharsets.UTF_8).strip();
     }
@@ -150,7 +150,7 @@ final class ClassArchiveWarmup {
     }
 
     /** Kills the relay in a chain of three nodes, so that a node's first repair does not wait for class loading. */
-    private static void repair() {
+    private static void warmUpTreeRepair() {
         OverlaySettings line = OverlaySettings.load().with("banyan.tree.fan-out", 1);
         Overlay root = Overlay.start(line.withName("root").with("banyan.tree.root-preference", 1));
         OverlaySettings joining = line.withSeeds(List.of(root.controlAddress()));
@@ -158,7 +158,7 @@ final class ClassArchiveWarmup {
         Overlay leaf = Overlay.start(joining.withName("leaf"));
         Group atRoot = await(root.join("line"));
         await(relay.join("line"));
-        await(atRoot.awaitMembers(2, Duration.ofSeconds(STEP_SECONDS)));
+        await(atRoot.awaitMembers(2, Duration.ofSeconds(TIMEOUT_SECONDS)));
         Group atLeaf = await(leaf.join("line"));
         await(atLeaf.topic("news", TopicCodec.text())
                 .listen(SubscribeOptions.latest(), delivery -> {})
@@ -172,13 +172,13 @@ final class ClassArchiveWarmup {
         root.crash();
     }
 
-    private static void get(Path config, Path output) throws IOException {
+    private static void warmUpDownload(Path config, Path output) throws IOException {
         HttpServer origin = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(LOOPBACK)[0], 0), 0);
         origin.createContext("/", ClassArchiveWarmup::serve);
         origin.start();
         try {
             String url = "http://127.0.0.1:" + origin.getAddress().getPort() + "/file";
-            command(config, "get", url, "-o", output.toString(), "--timeout", STEP_SECONDS + "s");
+            runCommand(config, "get", url, "-o", output.toString(), "--timeout", TIMEOUT_SECONDS + "s");
         } finally {
             origin.stop(0);
         }
@@ -198,13 +198,13 @@ final class ClassArchiveWarmup {
     }
 
     /** Ignores the exit code: a failure only leaves classes out of the archive. */
-    private static void command(Path config, String... words) {
+    private static void runCommand(Path config, String... words) {
         Main.run(Console.silent(), append(words, "--node", config.toString()));
     }
 
     private static <T> T await(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
-                .orTimeout(STEP_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 }

@@ -14,12 +14,12 @@ final class DnsCache {
     private DnsCache() {}
 
     /** Shortens the positive and negative TTLs, unless the operator has set them. Takes effect only before the first lookup. */
-    static void shorten() {
-        shorten("ttl", null);
-        shorten("negative.ttl", JDK_NEGATIVE_TTL_SECONDS);
+    static void shortenTtl() {
+        shortenTtl("ttl", null);
+        shortenTtl("negative.ttl", JDK_NEGATIVE_TTL_SECONDS);
     }
 
-    private static void shorten(String key, @Nullable String jdkDefault) {
+    private static void shortenTtl(String key, @Nullable String jdkDefault) {
         String property = "networkaddress.cache." + key;
         if (Objects.equals(Security.getProperty(property), jdkDefault)) {
             Security.setProperty(property, System.getProperty("sun.net.inetaddr." + key, TTL_SECONDS));

@@ -1,12 +1,12 @@
 package dev.banyan.server;
 
 import dev.banyan.overlay.base.platform.WindowsArguments;
+import dev.banyan.server.cli.CommandFactory;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ConsoleFactory;
+import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Failures;
 import dev.banyan.server.cli.LogLevel;
-import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.access.AccessCommand;
 import dev.banyan.server.cli.deploy.DeployCommand;
 import dev.banyan.server.cli.deploy.DeploymentCommand;
@@ -148,8 +148,8 @@ public final class Main implements Runnable {
     }
 
     public static void main(String[] args) {
-        DnsCache.shorten();
-        System.exit(run(Console.ofProcess(), restoreHiddenArguments(WindowsArguments.ofProcess(args))));
+        DnsCache.shortenTtl();
+        System.exit(run(Console.ofProcess(), restoreHiddenArguments(WindowsArguments.asTyped(args))));
     }
 
     /** Restores the arguments that the launcher has moved into the environment, where other users cannot read them. */
@@ -170,7 +170,7 @@ public final class Main implements Runnable {
      */
     public static int run(Console console, String... args) {
         Main main = new Main();
-        CommandLine commandLine = namedCommand(args)
+        CommandLine commandLine = groupOfNamedCommand(args)
                 .map(group -> commandLine(console, main, List.of(group)))
                 .orElseGet(() -> commandLine(console, main));
         return main.run(console, commandLine, args);
@@ -202,7 +202,7 @@ public final class Main implements Runnable {
     }
 
     /** Returns a group with only the command in {@code args}; empty if all are needed. Registering all would dominate a short run. */
-    private static Optional<CommandGroup> namedCommand(String... args) {
+    private static Optional<CommandGroup> groupOfNamedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();
         }
@@ -225,7 +225,7 @@ public final class Main implements Runnable {
     }
 
     private static CommandLine commandLine(Console console, Main main, List<CommandGroup> groups) {
-        CommandLine commandLine = new CommandLine(main, new ConsoleFactory(console));
+        CommandLine commandLine = new CommandLine(main, new CommandFactory(console));
         for (CommandGroup group : groups) {
             group.commands().forEach(commandLine::addSubcommand);
         }
@@ -249,16 +249,16 @@ public final class Main implements Runnable {
     private void applyLogging(ParseResult parsed) {
         if (logLevel != null) {
             logLevel.apply();
-        } else if (command(parsed) instanceof OwnLogging own) {
+        } else if (invokedCommand(parsed) instanceof CustomLogLevels own) {
             own.applyLogging();
         } else {
             LogLevel.warn.apply();
         }
     }
 
-    private static Object command(ParseResult parsed) {
+    private static Object invokedCommand(ParseResult parsed) {
         return parsed.hasSubcommand()
-                ? command(parsed.subcommand())
+                ? invokedCommand(parsed.subcommand())
                 : parsed.commandSpec().userObject();
     }
 

@@ -32,9 +32,9 @@ public final class PackageFiles {
     private static final int BUILD_ID_BYTES = 8;
 
     /** Offset of the compression level in the gzip header (RFC 1952, XFL). */
-    private static final int GZIP_EFFORT = 8;
+    private static final int GZIP_XFL_OFFSET = 8;
 
-    private static final byte GZIP_EFFORT_BEST = 2;
+    private static final byte GZIP_XFL_BEST = 2;
 
     private PackageFiles() {}
 
@@ -44,7 +44,7 @@ public final class PackageFiles {
         Console discarded = new Console(
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
-                new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+                new Console.TerminalFeatures(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
         CommandLine commandLine = Main.commandLine(discarded, new Main());
         // The script is sourced, not executed.
         Files.writeString(
@@ -62,7 +62,7 @@ public final class PackageFiles {
 
                  -- %s  %s
                 """.formatted(
-                        BuildVersion.debian(),
+                        BuildVersion.debianVersion(),
                         maintainer,
                         DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ROOT)
                                 .format(released.atOffset(ZoneOffset.UTC)));
@@ -74,7 +74,7 @@ public final class PackageFiles {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
         byte[] bytes = compressed.toByteArray();
-        bytes[GZIP_EFFORT] = GZIP_EFFORT_BEST;
+        bytes[GZIP_XFL_OFFSET] = GZIP_XFL_BEST;
         Files.write(file, bytes);
     }
 

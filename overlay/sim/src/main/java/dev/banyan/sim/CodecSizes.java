@@ -22,19 +22,19 @@ public final class CodecSizes implements WireSizes {
     /** The capacity of the size cache; must be a power of two. */
     private static final int CACHE_SLOTS = 1 << 16;
 
-    private record Measured(Object item, int bytes) {}
+    private record CachedSize(Object item, int bytes) {}
 
     private final CborCodec<TransferMessage> directory = TransferSchema.codec(Integer.MAX_VALUE);
     private final CborCodec<StateMessage> state = StateSchema.codec(Integer.MAX_VALUE);
-    private final int noChangesBytes = state.encode(changes(List.of())).length;
+    private final int emptyChangesBytes = state.encode(changes(List.of())).length;
     /**
      * A direct-mapped cache of the sizes of {@link Entry} and {@link Presence} objects, each of which is sent over
      * thousands of links at about the same time. It needs no lock, because a race only causes a miss.
      */
-    private final @Nullable Measured[] measured = new Measured[CACHE_SLOTS];
+    private final @Nullable CachedSize[] sizeCache = new CachedSize[CACHE_SLOTS];
 
     @Override
-    public int directory(TransferMessage message) {
+    public int transferMessage(TransferMessage message) {
         return directory.encode(message).length;
     }
 
@@ -44,7 +44,7 @@ public final class CodecSizes implements WireSizes {
     }
 
     private int bytesOf(StateMessage.Changes changes) {
-        return noChangesBytes
+        return emptyChangesBytes
                 - 2 * WireBytes.of(List.of())
                 + WireBytes.of(changes.presences(), this::bytesOf)
                 + WireBytes.of(changes.entries(), this::bytesOf);
@@ -63,11 +63,11 @@ public final class CodecSizes implements WireSizes {
 
     @SuppressWarnings("ReferenceEquality") // comparing by identity is fast; an equal object is merely encoded again
     private int bytesOf(Object item, int hash, Supplier<StateMessage> messageWithOnlyItem) {
-        int slot = hash & (measured.length - 1);
-        Measured cached = measured[slot];
+        int slot = hash & (sizeCache.length - 1);
+        CachedSize cached = sizeCache[slot];
         if (cached == null || cached.item != item) {
-            cached = new Measured(item, state.encode(messageWithOnlyItem.get()).length - noChangesBytes);
-            measured[slot] = cached;
+            cached = new CachedSize(item, state.encode(messageWithOnlyItem.get()).length - emptyChangesBytes);
+            sizeCache[slot] = cached;
         }
         return cached.bytes;
     }
@@ -78,17 +78,17 @@ public final class CodecSizes implements WireSizes {
 
     @Override
     public int bulk(BulkFrame frame) {
-        return BulkFrameSizes.control(frame);
+        return BulkFrameSizes.controlFrameBytes(frame);
     }
 
     @Override
     public int page(int digestBytes) {
-        return BulkFrameSizes.page(digestBytes);
+        return BulkFrameSizes.pageFrameBytes(digestBytes);
     }
 
     @Override
     public int chunk(int fileBytes) {
-        return BulkFrameSizes.chunk(fileBytes);
+        return BulkFrameSizes.chunkFrameBytes(fileBytes);
     }
 
     @Override

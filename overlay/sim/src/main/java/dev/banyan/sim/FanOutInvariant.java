@@ -23,7 +23,7 @@ final class FanOutInvariant implements SimInvariant {
     @Override
     public Optional<String> violation(SimView view, int changedNode) {
         SimNode node = group.nodeAt(changedNode);
-        if (node == null || !node.isPlaceTouched()) {
+        if (node == null || !node.mayHaveChangedTree()) {
             return Optional.empty();
         }
         Attachment attachment = node.attachment();

@@ -23,7 +23,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
     private static final long MB = 1_000_000;
 
     /**
-     * The {@link #boundSeconds} of a random network: long enough that connection setup and slow start do not dominate.
+     * The {@link #lowerBoundSeconds} of a random network: long enough that connection setup and slow start do not dominate.
      */
     private static final int RANDOM_BOUND_SECONDS = 20;
 
@@ -68,7 +68,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
     }
 
     /** Returns the predefined networks, each with a source and four recipients. */
-    public static List<NetworkShape> named() {
+    public static List<NetworkShape> predefined() {
         return List.of(equal(), asymmetric(), slowMember(), becomesSlow(), longLossy());
     }
 
@@ -121,7 +121,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
      * Generates a random network without loss in which all recipients are awaited. Uplinks are log-uniform from 1 to 30
      * Mbit/s. A downlink has 30 to 50 Mbit/s with a probability of 90 %, and otherwise 10 to 30. A downlink is never slower
      * than the host's uplink. One-way delays between hosts are 3 to 75 ms. The file is just large enough for a
-     * {@linkplain #boundSeconds lower bound} of 20 s on the transfer time.
+     * {@linkplain #lowerBoundSeconds lower bound} of 20 s on the transfer time.
      *
      * @param hostCount the number of hosts, including the source; at least 2
      */
@@ -188,7 +188,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
      * loss and headers. If rates change, even an ideal protocol may need longer, because the bound counts a host's
      * uplink capacity even before that host has data to send.
      */
-    public double boundSeconds() {
+    public double lowerBoundSeconds() {
         double enough = 1;
         while (deliverableBytes(enough) < fileBytes) {
             enough *= 2;
@@ -201,7 +201,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         return enough;
     }
 
-    /** Returns the size of the largest file for which {@link #boundSeconds} is at most this time. */
+    /** Returns the size of the largest file for which {@link #lowerBoundSeconds} is at most this time. */
     private double deliverableBytes(double seconds) {
         List<Rates> rates = new ArrayList<>(hosts.stream().map(Host::rates).toList());
         double[] upBits = rates.stream()

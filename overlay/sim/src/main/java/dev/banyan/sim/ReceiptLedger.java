@@ -65,18 +65,18 @@ final class ReceiptLedger {
     void published(StreamId stream, long number, long end) {
         Map<NodeId, List<NodeId>> membersByRoot = new TreeMap<>();
         group.node(stream.publisher()).stream()
-                .map(publisher -> publisher.live().inside())
-                .flatMap(inside -> Stream.concat(inside.floorsBy().stream(), inside.treeRoot().stream()))
-                .forEach(root -> membersByRoot.computeIfAbsent(root, id -> awaitedBy(id, stream)));
+                .map(publisher -> publisher.live().inspection())
+                .flatMap(inside -> Stream.concat(inside.watermarkRoot().stream(), inside.treeRoot().stream()))
+                .forEach(root -> membersByRoot.computeIfAbsent(root, id -> membersAwaitedBy(id, stream)));
         expected.put(new Message(stream, number), new Expected(end, membersByRoot));
     }
 
-    private List<NodeId> awaitedBy(NodeId rootId, StreamId stream) {
+    private List<NodeId> membersAwaitedBy(NodeId rootId, StreamId stream) {
         List<NodeId> members = new ArrayList<>();
         Optional<SimNode> root = group.node(rootId);
         for (SimNode node : group.alive()) {
-            boolean counts = root.isPresent() && root.get().live().inside().counts(node.id());
-            if (counts && node.isReadyFor(stream.topic()) && isWaitedFor(root.get(), stream, node.id())) {
+            boolean counts = root.isPresent() && root.get().live().inspection().isInSubtree(node.id());
+            if (counts && node.isReadyFor(stream.topic()) && isAwaitedAlongPath(root.get(), stream, node.id())) {
                 members.add(node.id());
             }
         }
@@ -87,18 +87,19 @@ final class ReceiptLedger {
      * Whether every node on the known path from the root to the member waits for that member. A node does not wait if its
      * child on that path has not requested the topic, or is excluded.
      */
-    private boolean isWaitedFor(SimNode root, StreamId stream, NodeId member) {
-        if (root.live().inside().isGivenUp(stream, member)) {
+    private boolean isAwaitedAlongPath(SimNode root, StreamId stream, NodeId member) {
+        if (root.live().inspection().wasExcludedWhenCutOff(stream, member)) {
             return false;
         }
         SimNode at = root;
         for (int steps = 0; steps < group.indexBound() && !at.id().equals(member); steps++) {
-            LiveInspection inspection = at.live().inside();
+            LiveInspection inspection = at.live().inspection();
             Optional<NodeId> child = inspection.childTowards(member);
             if (child.isEmpty()) {
                 return true;
             }
-            if (!inspection.wants(stream.topic(), child.get()) || inspection.isExcluded(stream, child.get())) {
+            if (!inspection.hasChildRequested(stream.topic(), child.get())
+                    || inspection.isExcluded(stream, child.get())) {
                 return false;
             }
             Optional<SimNode> next = group.node(child.get());
@@ -126,7 +127,7 @@ final class ReceiptLedger {
         List<NodeId> departed =
                 receipt.departed().stream().map(Departed::member).toList();
         Optional<List<NodeId>> awaited = group.node(receipt.stream().publisher())
-                .flatMap(publisher -> publisher.live().inside().floorsBy())
+                .flatMap(publisher -> publisher.live().inspection().watermarkRoot())
                 .map(expectation.membersByRoot()::get);
         if (awaited.isEmpty() && violation.isEmpty()) {
             violation = Optional.of(receipt + " although its root is not one of "
@@ -134,10 +135,10 @@ final class ReceiptLedger {
         }
         for (NodeId member : awaited.orElse(List.of())) {
             group.node(member).filter(node -> !departed.contains(member)).ifPresent(node -> {
-                StreamStatus status = node.live().inside().status(receipt.stream());
+                StreamStatus status = node.live().inspection().status(receipt.stream());
                 boolean wants = node.isReadyFor(receipt.stream().topic());
                 boolean has = status == null
-                        ? node.live().inside().isDead(receipt.stream())
+                        ? node.live().inspection().isArchived(receipt.stream())
                         : status.have() >= expectation.end();
                 // A member that has unsubscribed in the meantime need not have the message.
                 if (wants && !has && violation.isEmpty()) {

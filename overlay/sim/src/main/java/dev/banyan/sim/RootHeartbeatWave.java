@@ -26,19 +26,19 @@ import java.util.TreeSet;
 final class RootHeartbeatWave {
     private static final double SECOND_NANOS = 1e9;
     /** A representative beacon, whose size the metrics count. The size of a real one varies slightly. */
-    private static final RootHeartbeat COUNTED = new RootHeartbeat(1_000, 100_000_000, 0);
+    private static final RootHeartbeat SAMPLE_BEACON = new RootHeartbeat(1_000, 100_000_000, 0);
 
-    private static final int COUNTED_BYTES = SimWire.FRAME_BYTES + COUNTED.wireBytes();
+    private static final int SAMPLE_BYTES = SimWire.FRAME_BYTES + SAMPLE_BEACON.wireBytes();
 
     /**
      * A sender's stream, and the root whose heartbeats it carries. Each root numbers its own heartbeats. A stream
      * therefore ends when its sender's root changes, and never reaches a node that has another root.
      */
-    private record Source(RootHeartbeatStream stream, Optional<NodeId> root) {}
+    private record SenderStream(RootHeartbeatStream stream, Optional<NodeId> root) {}
 
     private final SimGroup group;
     private final long timeoutNanos;
-    private final TreeMap<NodeId, Source> streams = new TreeMap<>();
+    private final TreeMap<NodeId, SenderStream> streams = new TreeMap<>();
     /** The indices of the nodes that follow a stream and whose children the next heartbeat must visit. */
     private final TreeSet<Integer> toRevisit = new TreeSet<>();
     /** The nodes that have forwarded the current beacon. None forwards it twice, even if the parents form a cycle. */
@@ -58,30 +58,30 @@ final class RootHeartbeatWave {
         this.timeoutNanos = settings.beaconTimeout().toNanos();
     }
 
-    void carry(NodeId from, NodeId child, RootHeartbeat beacon) {
+    void sendToSubtree(NodeId from, NodeId child, RootHeartbeat beacon) {
         Simulation simulation = group.simulation();
         // Deliver the heartbeat after the sender's event has ended. A node that is searching for a parent receives the
         // heartbeat through Simulation.command, which cannot be called while a simulated node is handling an event.
-        simulation.at(simulation.nowNanos(), "beacon of " + from, () -> arrive(from, child, beacon));
+        simulation.at(simulation.nowNanos(), "beacon of " + from, () -> propagate(from, child, beacon));
     }
 
     private static Optional<NodeId> rootOf(SimNode node) {
         return node.attachment().root().map(Member::id);
     }
 
-    private void arrive(NodeId from, NodeId child, RootHeartbeat beacon) {
+    private void propagate(NodeId from, NodeId child, RootHeartbeat beacon) {
         SimNode sender = group.node(from).orElse(null);
         if (sender == null) {
             return;
         }
         root = rootOf(sender);
-        Source source = streams.get(from);
+        SenderStream source = streams.get(from);
         if (source == null || !source.root().equals(root)) {
-            source = new Source(new RootHeartbeatStream(), root);
+            source = new SenderStream(new RootHeartbeatStream(), root);
             streams.put(from, source);
         }
         RootHeartbeatStream stream = source.stream();
-        if (stream.sent(beacon.number(), group.simulation().nowNanos())) {
+        if (stream.recordIfNewer(beacon.number(), group.simulation().nowNanos())) {
             endStreamIfSilent(from, source, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
@@ -92,15 +92,15 @@ final class RootHeartbeatWave {
     }
 
     /** Ends the stream if no further heartbeat is sent before the timeout, so that its followers detect the silence. */
-    private void endStreamIfSilent(NodeId from, Source source, long slackNanos) {
+    private void endStreamIfSilent(NodeId from, SenderStream source, long slackNanos) {
         RootHeartbeatStream stream = source.stream();
         long sentNanos = stream.atNanos();
         group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {
             if (stream.atNanos() == sentNanos) {
                 streams.remove(from, source);
                 group.alive().stream()
-                        .filter(node -> node.attachment().stream() == stream)
-                        .forEach(this::leave);
+                        .filter(node -> node.attachment().heartbeatStream() == stream)
+                        .forEach(this::detachSubtree);
             }
         });
     }
@@ -108,7 +108,8 @@ final class RootHeartbeatWave {
     private void deliverToRevisitedChildren(RootHeartbeatStream stream) {
         for (int index : List.copyOf(toRevisit)) {
             SimNode node = group.nodeAt(index);
-            RootHeartbeatStream followed = node == null ? null : node.attachment().stream();
+            RootHeartbeatStream followed =
+                    node == null ? null : node.attachment().heartbeatStream();
             if (node == null || followed == null) {
                 toRevisit.remove(index);
             } else if (followed == stream) {
@@ -139,7 +140,7 @@ final class RootHeartbeatWave {
         if (node == null || !node.id().equals(to) || !rootOf(node).equals(root)) {
             return false;
         }
-        if (node.attachment().missesBeacon()) {
+        if (node.attachment().hasLostHeartbeat()) {
             RootHeartbeat beacon =
                     new RootHeartbeat(stream.number(), from.attachment().delayNanos(), 0);
             group.simulation().command(index, new Input.Received(from.id(), beacon));
@@ -148,22 +149,22 @@ final class RootHeartbeatWave {
         if (visited.contains(index)) {
             return false;
         }
-        boolean wasFollowing = node.attachment().stream() != null;
-        boolean stateChanged = node.hear(stream, from);
+        boolean wasFollowing = node.attachment().heartbeatStream() != null;
+        boolean stateChanged = node.followHeartbeats(stream, from);
         double perSecond =
                 SECOND_NANOS / Math.max(intervalNanos, node.attachment().heartbeatIntervalNanos());
         double before = wasFollowing ? countedRates.getOrDefault(index, 0.0) : 0;
-        if (node.attachment().stream() == stream && perSecond != before) {
+        if (node.attachment().heartbeatStream() == stream && perSecond != before) {
             countedRates.put(index, perSecond);
             addCountedRate(from, node, perSecond - before);
             stateChanged = true;
         }
         if (stateChanged) {
             visited.add(index);
-            group.simulation().wakeChanged(index);
+            group.simulation().rescheduleWake(index);
             deliverToChildren(node, stream);
         }
-        return node.attachment().stream() == stream;
+        return node.attachment().heartbeatStream() == stream;
     }
 
     /** Makes the next beacon visit the children of a node that has a new child, or a link with a new delay or rate. */
@@ -171,24 +172,24 @@ final class RootHeartbeatWave {
         toRevisit.add(node);
     }
 
-    void left(SimNode node) {
-        leave(node);
+    void stoppedFollowing(SimNode node) {
+        detachSubtree(node);
         // If the parent still follows the stream, the next heartbeat adds this node again.
         node.attachment().parent().ifPresent(parent -> toRevisit.add(SimNames.index(parent)));
     }
 
     /** Detaches a node from its stream, together with all descendants that follow the stream through it. */
-    private void leave(SimNode node) {
-        SimNode carrier = node.leaveStream();
+    private void detachSubtree(SimNode node) {
+        SimNode carrier = node.unfollowHeartbeats();
         if (carrier == null) {
             return;
         }
         addCountedRate(carrier, node, -countedRates.getOrDefault(node.index(), 0.0));
-        group.simulation().wakeChanged(node.index());
+        group.simulation().rescheduleWake(node.index());
         node.forEachTreePeer((peer, index) -> {
             SimNode child = group.nodeAt(index);
-            if (child != null && child.isCarriedBy(node)) {
-                leave(child);
+            if (child != null && child.followsHeartbeatsVia(node)) {
+                detachSubtree(child);
             }
         });
     }
@@ -197,10 +198,10 @@ final class RootHeartbeatWave {
     private void addCountedRate(SimNode from, SimNode to, double perSecondMore) {
         Simulation simulation = group.simulation();
         if (group.nodeAt(from.index()) == from) {
-            simulation.carryFrom(from.index(), COUNTED, COUNTED_BYTES, perSecondMore);
+            simulation.addSendRate(from.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondMore);
         }
         if (group.nodeAt(to.index()) == to) {
-            simulation.carryTo(to.index(), COUNTED, COUNTED_BYTES, perSecondMore);
+            simulation.addReceiveRate(to.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondMore);
         }
     }
 }

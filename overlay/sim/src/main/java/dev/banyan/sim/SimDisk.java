@@ -25,15 +25,15 @@ public final class SimDisk {
 
     private final Rates rates;
     // The times at which the three queues become empty.
-    private long digestFreeNanos;
-    private long storeFreeNanos;
-    private long compareFreeNanos;
+    private long digestIdleAtNanos;
+    private long writeIdleAtNanos;
+    private long compareIdleAtNanos;
     private long compareBytesPerSecond;
     private long freeBytes = Long.MAX_VALUE;
     private double corruptChance;
     private boolean keepsNothing;
     private Leftover leftover = new Leftover(new BitSet(), false);
-    private Optional<BitSet> former = Optional.empty();
+    private Optional<BitSet> earlierVersion = Optional.empty();
 
     /**
      * The data of a file that is already on disk before its transfer starts.
@@ -49,12 +49,12 @@ public final class SimDisk {
     }
 
     /** Sets the free disk space in bytes. Writes beyond it fail. */
-    public void limit(long bytes) {
+    public void setFreeBytes(long bytes) {
         freeBytes = bytes;
     }
 
     /** Sets the probability, from 0 to 1, that a chunk which the node sends is corrupt. */
-    public void corruptSent(double chance) {
+    public void setCorruptChance(double chance) {
         corruptChance = chance;
     }
 
@@ -68,22 +68,22 @@ public final class SimDisk {
     }
 
     /** Sets the data that the node already has of the files that it receives from now on. */
-    public void leave(Leftover existingData) {
+    public void setLeftover(Leftover existingData) {
         leftover = existingData;
     }
 
     /** Gives the node an earlier version, containing the given chunks, of each file that it receives from now on. */
-    public void leaveFormer(BitSet chunks) {
-        former = Optional.of((BitSet) chunks.clone());
+    public void setEarlierVersion(BitSet chunks) {
+        earlierVersion = Optional.of((BitSet) chunks.clone());
     }
 
-    /** Returns the chunks that were passed to {@link #leaveFormer}; empty if the node has no earlier version. */
-    Optional<BitSet> former() {
-        return former;
+    /** Returns the chunks that were passed to {@link #setEarlierVersion}; empty if the node has no earlier version. */
+    Optional<BitSet> earlierVersion() {
+        return earlierVersion;
     }
 
     /** Sets the rate at which the node reads existing data to compare it with an incoming file. */
-    public void compareAt(long bytesPerSecond) {
+    public void setCompareRate(long bytesPerSecond) {
         compareBytesPerSecond = bytesPerSecond;
     }
 
@@ -96,25 +96,25 @@ public final class SimDisk {
     }
 
     /** Queues bytes for hashing, and returns the nanoseconds until they are hashed. */
-    long digestNanos(long now, long bytes) {
-        digestFreeNanos = Math.max(now, digestFreeNanos) + nanos(bytes, rates.digestBytesPerSecond());
-        return digestFreeNanos - now;
+    long queueDigest(long now, long bytes) {
+        digestIdleAtNanos = Math.max(now, digestIdleAtNanos) + nanos(bytes, rates.digestBytesPerSecond());
+        return digestIdleAtNanos - now;
     }
 
     /** Queues existing data for comparison, and returns the nanoseconds until it is read and hashed. */
-    long compareNanos(long now, long bytes) {
-        compareFreeNanos = Math.max(now, compareFreeNanos) + nanos(bytes, compareBytesPerSecond);
-        return compareFreeNanos - now;
+    long queueCompare(long now, long bytes) {
+        compareIdleAtNanos = Math.max(now, compareIdleAtNanos) + nanos(bytes, compareBytesPerSecond);
+        return compareIdleAtNanos - now;
     }
 
     /** Queues a write, and returns the nanoseconds until it completes or fails. */
-    long storeNanos(long now, long bytes) {
-        storeFreeNanos = Math.max(now, storeFreeNanos) + nanos(bytes, rates.storeBytesPerSecond());
-        return storeFreeNanos - now;
+    long queueWrite(long now, long bytes) {
+        writeIdleAtNanos = Math.max(now, writeIdleAtNanos) + nanos(bytes, rates.storeBytesPerSecond());
+        return writeIdleAtNanos - now;
     }
 
     /** Allocates disk space, and returns whether there was room. */
-    boolean store(long bytes) {
+    boolean tryAllocate(long bytes) {
         if (bytes > freeBytes) {
             return false;
         }

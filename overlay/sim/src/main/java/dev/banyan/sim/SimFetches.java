@@ -29,13 +29,13 @@ public final class SimFetches {
     private final SimTransfers transfers;
     private final FetchCore core;
     /** The chunks that this node has, by cache key. */
-    private final TreeMap<String, BitSet> copies = new TreeMap<>();
+    private final TreeMap<String, BitSet> chunksByKey = new TreeMap<>();
     /** This node's running downloads, by key. */
     private final TreeMap<String, TransferHeader> downloads = new TreeMap<>();
 
     private final TreeSet<String> cached = new TreeSet<>();
     /** The pending client requests, by cache key. */
-    private final TreeMap<String, FetchRequest> waiting = new TreeMap<>();
+    private final TreeMap<String, FetchRequest> pendingRequests = new TreeMap<>();
 
     SimFetches(SimShell shell, SimOrigin origin, SimTransfers transfers) {
         this.shell = shell;
@@ -45,7 +45,7 @@ public final class SimFetches {
     }
 
     /** Whether all of the content is in this node's cache. */
-    public boolean hasServed(String key) {
+    public boolean isCached(String key) {
         return cached.contains(key);
     }
 
@@ -55,41 +55,41 @@ public final class SimFetches {
     }
 
     /** Handles a client's request for content. If {@code preloads} is set, the content is also sent to all members. */
-    void want(String key, boolean preloads) {
+    void clientRequested(String key, boolean preloads) {
         FetchRequest.Mode mode = preloads ? FetchRequest.Mode.PRELOAD : FetchRequest.Mode.DOWNLOAD;
         request(new FetchRequest(key, origin.contentBytes(), "origin", mode));
     }
 
     private void request(FetchRequest request) {
         if (!cached.contains(request.key())
-                && core.rejection(shell.now(), request).isEmpty()) {
-            waiting.put(request.key(), request);
+                && core.findRejection(shell.now(), request).isEmpty()) {
+            pendingRequests.put(request.key(), request);
             apply(core.request(shell.now(), request));
         }
     }
 
     /** Returns the mutable set of the chunks that the node has, to which the receiving {@link SimTransfer} adds. */
-    BitSet copy(String key) {
-        return copies.computeIfAbsent(key, content -> new BitSet());
+    BitSet chunksOf(String key) {
+        return chunksByKey.computeIfAbsent(key, content -> new BitSet());
     }
 
     void lookUp(String key) {
-        shell.after(0, () -> apply(core.lookedUp(key, cached.contains(key))));
+        shell.after(0, () -> apply(core.onCacheLookup(key, cached.contains(key))));
     }
 
     void fetch(CoordinatorEffect.FetchOrigin effect) {
         if (effect.probeBytes() == 0) {
-            apply(core.granted(effect.key(), effect.grant()));
-        } else if (core.mayDownload(effect.key()) && origin.probe(shell.id, effect.probeBytes())) {
+            apply(core.onLeaseGranted(effect.key(), effect.grant()));
+        } else if (core.mayDownload(effect.key()) && origin.testSpeed(shell.id, effect.probeBytes())) {
             shell.after(
-                    origin.nanosFor(shell.id, effect.probeBytes()),
-                    () -> transfers.tell(
-                            (coordinator, now) -> coordinator.takeOver(now, effect.key(), effect.grant())));
+                    origin.downloadNanos(shell.id, effect.probeBytes()),
+                    () -> transfers.callCoordinator(
+                            (coordinator, now) -> coordinator.acceptLeaseOffer(now, effect.key(), effect.grant())));
         }
     }
 
     void started(TransferHeader header) {
-        apply(core.started(header, true));
+        apply(core.onTransferStarted(header, true));
     }
 
     void refused(TransferId id, String reason) {
@@ -97,47 +97,47 @@ public final class SimFetches {
                 .filter(header ->
                         header.id().equals(id) && transfers.transfer(id).isEmpty())
                 .findFirst()
-                .ifPresent(header -> apply(core.downloadRefused(header, reason)));
+                .ifPresent(header -> apply(core.onDownloadRefused(header, reason)));
     }
 
     /** Called when all of the content has arrived, from other members or from the origin. */
     void completed(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         cached.add(key);
-        FetchRequest request = waiting.remove(key);
-        apply(core.completed(key));
-        apply(core.stateChanged(header, new MemberState.Verified()));
+        FetchRequest request = pendingRequests.remove(key);
+        apply(core.onContentVerified(key));
+        apply(core.onMemberStateChanged(header, new MemberState.Verified()));
         if (request != null
                 && request.mode() == FetchRequest.Mode.PRELOAD
                 && !header.source().equals(shell.id)) {
-            serve(new OriginFetch(key, header.kind().leaseEpoch() + 1, true));
+            sendCached(new OriginFetch(key, header.kind().leaseEpoch() + 1, true));
         }
     }
 
-    private void serve(OriginFetch fetch) {
+    private void sendCached(OriginFetch fetch) {
         TransferHeader header = header(fetch);
         shell.after(0, () -> {
             announce(header);
-            transfers.transfer(header.id()).ifPresent(transfer -> transfer.grown(header.chunkCount()));
-            transfers.tell((coordinator, now) -> coordinator.fetched(now, fetch.key()));
+            transfers.transfer(header.id()).ifPresent(transfer -> transfer.chunksAvailable(header.chunkCount()));
+            transfers.callCoordinator((coordinator, now) -> coordinator.downloadCompleted(now, fetch.key()));
         });
     }
 
     void ended(TransferHeader header, CoordinatorEffect.End end) {
-        apply(core.ended(shell.now(), header, end));
-        apply(core.closed(header));
+        apply(core.onTransferEnded(shell.now(), header, end));
+        apply(core.onTransferClosed(header));
     }
 
     private void apply(List<FetchEffect> effects) {
         EffectRunner runner = new EffectRunner();
         effects.forEach(effect -> effect.accept(runner));
         // Defer the calls to the transfer coordinator, which is not reentrant and may have triggered this method.
-        runner.calls.forEach(call -> shell.after(0, () -> transfers.tell(call)));
+        runner.calls.forEach(call -> shell.after(0, () -> transfers.callCoordinator(call)));
     }
 
     private TransferHeader header(OriginFetch fetch) {
         return new TransferHeader(
-                transfers.takeId(),
+                transfers.allocateId(),
                 shell.id,
                 "content",
                 origin.contentBytes(),
@@ -149,7 +149,7 @@ public final class SimFetches {
     }
 
     private void announce(TransferHeader header) {
-        transfers.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+        transfers.callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
     }
 
     /** Downloads the first missing chunk, unless the {@link FetchCore} has stopped the download. */
@@ -159,17 +159,17 @@ public final class SimFetches {
         if (!header.equals(downloads.get(key)) || transfer.isEmpty()) {
             return;
         }
-        int index = copy(key).nextClearBit(0);
-        transfer.get().grown(index);
+        int index = chunksOf(key).nextClearBit(0);
+        transfer.get().chunksAvailable(index);
         if (index == header.chunkCount()) {
             completed(header);
             return;
         }
         int bytes = header.chunkLength(index);
-        shell.after(origin.nanosFor(shell.id, bytes), () -> {
+        shell.after(origin.downloadNanos(shell.id, bytes), () -> {
             if (header.equals(downloads.get(key)) && origin.send(key, shell.id, bytes)) {
-                copy(key).set(index);
-                apply(core.downloadAlive(header, header.chunkOffset(index) + bytes));
+                chunksOf(key).set(index);
+                apply(core.onDownloadHeartbeat(header, header.chunkOffset(index) + bytes));
             }
             downloadNext(header);
         });
@@ -189,7 +189,7 @@ public final class SimFetches {
             downloads.put(effect.key(), header);
             origin.downloadStarted();
             shell.after(0, () -> {
-                if (core.isDownload(header)) {
+                if (core.isOwnDownload(header)) {
                     announce(header);
                     downloadNext(header);
                 }
@@ -204,13 +204,13 @@ public final class SimFetches {
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
             if (cached.contains(effect.key())) {
-                serve(new OriginFetch(effect.key(), effect.grant()));
+                sendCached(new OriginFetch(effect.key(), effect.grant()));
             }
         }
 
         @Override
         public void fail(FetchEffect.Fail effect) {
-            FetchRequest request = waiting.remove(effect.key());
+            FetchRequest request = pendingRequests.remove(effect.key());
             if (request != null && effect.fallback() == Fallback.REJOIN) {
                 shell.after(0, () -> request(request));
             }

@@ -18,25 +18,25 @@ final class SimFirewall {
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** The time at which the mail link to each node, by index, was last used. */
-    private final TreeMap<Integer, Long> usedNanos = new TreeMap<>();
+    private final TreeMap<Integer, Long> lastUsedNanos = new TreeMap<>();
 
     private final int self;
     private final SimReachability network;
-    private final boolean rejects;
+    private final boolean failsDialsFast;
 
-    /** @param rejects whether a blocked dial fails immediately instead of timing out */
-    SimFirewall(int self, SimReachability network, boolean rejects) {
-        this.rejects = rejects;
+    /** @param failsDialsFast whether a blocked dial fails immediately instead of timing out */
+    SimFirewall(int self, SimReachability network, boolean failsDialsFast) {
+        this.failsDialsFast = failsDialsFast;
         this.self = self;
         this.network = network;
     }
 
-    boolean rejects() {
-        return rejects;
+    boolean failsDialsFast() {
+        return failsDialsFast;
     }
 
     /** Whether the given node can open a connection to this node. */
-    boolean accepts(int from) {
+    boolean acceptsDial(int from) {
         return network.canDial(from, self);
     }
 
@@ -44,15 +44,15 @@ final class SimFirewall {
     void sent(long nowNanos, List<SimEffect> effects) {
         for (SimEffect effect : effects) {
             if (effect instanceof SimEffect.SendDatagram datagram && network.canDial(self, datagram.to())) {
-                usedNanos.put(datagram.to(), nowNanos);
+                lastUsedNanos.put(datagram.to(), nowNanos);
             }
         }
     }
 
     /** Whether a datagram from the given node arrives. If it needs a mail link that this node opened, it keeps that link alive. */
-    boolean admits(long nowNanos, int from) {
-        return accepts(from)
-                || usedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
+    boolean admitDatagram(long nowNanos, int from) {
+        return acceptsDial(from)
+                || lastUsedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
                         != null;
     }
 }

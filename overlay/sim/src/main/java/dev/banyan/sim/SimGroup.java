@@ -58,17 +58,17 @@ public final class SimGroup {
         }
     }
 
-    private static final int UNCHANGED_ROUNDS_MAX = 10;
+    private static final int CONTACT_REDRAW_ROUNDS = 10;
 
     private final SimGroupSettings settings;
     private final BuilderFactory builders;
     private final Simulation simulation;
     private final SimMembership membership;
-    private final TreeShapeWatch shape;
-    private final StreamBook book = new StreamBook();
+    private final CycleInvariant shape;
+    private final MessageBoundaries book = new MessageBoundaries();
     private final ReceiptLedger receipts = new ReceiptLedger(this);
     private final SimOrigin origin;
-    private final SimNode.Surroundings surroundings;
+    private final SimNode.SharedContext surroundings;
     private final List<@Nullable SimNode> nodes = new ArrayList<>();
     private final List<SimNode.Observer> observers = new ArrayList<>();
     /** The node indices by incarnation, which is unique within the group. Faster than parsing a node's ID. */
@@ -79,8 +79,8 @@ public final class SimGroup {
     /** The indices of the core nodes; empty if all nodes are core nodes. */
     private List<Integer> cores = List.of();
 
-    private SimValues values = SimValues.IGNORED;
-    private SimTraffic traffic = SimTraffic.IGNORED;
+    private SimValues valueWatcher = SimValues.IGNORED;
+    private SimTraffic trafficWatcher = SimTraffic.IGNORED;
     private IntFunction<Site> siteByIndex = index -> Site.NONE;
     private IntPredicate metered = index -> false;
     private SimReachability network = SimReachability.FULL;
@@ -94,23 +94,23 @@ public final class SimGroup {
         this.builders = builders;
         this.simulation = new Simulation(seed, settings.network(), delay, SimWire.CATEGORIES);
         this.origin = new SimOrigin(simulation::nowNanos);
-        this.surroundings = new SimNode.Surroundings(
-                this::changed,
+        this.surroundings = new SimNode.SharedContext(
+                this::onTreeEvent,
                 simulation::isCalm,
                 new RootHeartbeatWave(this, settings.attach()),
                 this::indexOf,
                 starting -> starting.newLive(book, receipts),
                 sizes,
                 origin,
-                () -> values,
-                () -> traffic);
+                () -> valueWatcher,
+                () -> trafficWatcher);
         this.membership = new SimMembership(new SplittableRandom(seed ^ 0x6d656d62L));
-        simulation.check(new FanOutInvariant(this, settings.attach().outboundSlots()));
-        simulation.check(new TransferBoundInvariant(this));
-        simulation.check(new DeliveryInvariant());
-        this.shape = new TreeShapeWatch(this);
-        simulation.check(shape);
-        refreshContacts();
+        simulation.addInvariant(new FanOutInvariant(this, settings.attach().outboundSlots()));
+        simulation.addInvariant(new TransferBoundInvariant(this));
+        simulation.addInvariant(new DeliveryInvariant());
+        this.shape = new CycleInvariant(this);
+        simulation.addInvariant(shape);
+        scheduleContactRefresh();
     }
 
     /** Returns the underlying simulation, which schedules faults and runs the events. */
@@ -143,17 +143,17 @@ public final class SimGroup {
         incarnations++;
         boolean edge = !cores.isEmpty() && !cores.contains(index);
         return start(
-                edge ? SimNames.edge(index, incarnations) : SimNames.id(index, incarnations), rootPreference, false);
+                edge ? SimNames.edgeId(index, incarnations) : SimNames.id(index, incarnations), rootPreference, false);
     }
 
     /** Starts an edge node that only dials out; the run fails if it is dialled. Requires {@link #useEdgeNodes}. */
     public NodeId joinOutbound(int index) {
-        return start(SimNames.outbound(index, ++incarnations), 0, true);
+        return start(SimNames.outboundId(index, ++incarnations), 0, true);
     }
 
     /** Starts an edge node that advertises an unreachable port. Requires {@link #useEdgeNodes}. */
     public NodeId joinUnreachable(int index, int rootPreference) {
-        return start(SimNames.edge(index, ++incarnations), rootPreference, true);
+        return start(SimNames.edgeId(index, ++incarnations), rootPreference, true);
     }
 
     private NodeId start(NodeId id, int rootPreference, boolean firewalled) {
@@ -170,8 +170,8 @@ public final class SimGroup {
                         Rank.of(rootPreference, settings.fanOut(), ++lastJoinOrder, id),
                         settings.fanOut(),
                         Integer.toString(index))
-                .in(siteByIndex.apply(index))
-                .with(new Connectivity("", metered.test(index)));
+                .withSite(siteByIndex.apply(index))
+                .withConnectivity(new Connectivity("", metered.test(index)));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
         SimNode node = new SimNode(
                 self,
@@ -269,26 +269,26 @@ public final class SimGroup {
 
     /** Sets the observer of changes to the tables that the members replicate. */
     public void watchValues(SimValues watcher) {
-        values = watcher;
+        valueWatcher = watcher;
     }
 
     /** Sets the observer of the transfer traffic that members receive. */
     public void watchTraffic(SimTraffic watcher) {
-        traffic = watcher;
+        trafficWatcher = watcher;
     }
 
     /** Sets the site of each node that starts from now on, by index. */
-    public void labelSites(IntFunction<Site> sites) {
+    public void setSites(IntFunction<Site> sites) {
         siteByIndex = sites;
     }
 
     /** Sets which of the nodes that start from now on have {@code banyan.link.metered}, by index. */
-    public void meter(IntPredicate nodes) {
+    public void setMetered(IntPredicate nodes) {
         metered = nodes;
     }
 
     /** Sets which connections are possible. Call it before the first node joins; core nodes must reach each other. */
-    public void restrict(SimReachability reachability) {
+    public void setReachability(SimReachability reachability) {
         network = reachability;
     }
 
@@ -298,7 +298,7 @@ public final class SimGroup {
     }
 
     /** Makes a client of the node request content from the origin. */
-    public void want(int index, String key) {
+    public void requestContent(int index, String key) {
         simulation.command(index, new SimNode.WantContent(key, false));
     }
 
@@ -329,7 +329,7 @@ public final class SimGroup {
     }
 
     /** The number of messages published on a stream so far, including those that flow control still holds back. */
-    public long published(StreamId stream) {
+    public long publishedCount(StreamId stream) {
         return book.count(stream);
     }
 
@@ -340,7 +340,7 @@ public final class SimGroup {
     }
 
     /** Sets the rate at which a subscriber consumes: 0 pauses it; {@link Long#MAX_VALUE}, the default, is unlimited. */
-    public void pace(int index, long number, long bytesPerSecond) {
+    public void setConsumeRate(int index, long number, long bytesPerSecond) {
         simulation.command(index, new SimLive.Command.Pace(number, bytesPerSecond));
     }
 
@@ -357,7 +357,7 @@ public final class SimGroup {
         });
     }
 
-    private void changed(long now, NodeId node, TreeEvent event) {
+    private void onTreeEvent(long now, NodeId node, TreeEvent event) {
         if (event instanceof TreeEvent.Left) {
             int index = SimNames.index(node);
             simulation.at(now + 1, node + " has left", () -> {
@@ -378,18 +378,18 @@ public final class SimGroup {
         return indexByIncarnation[(int) id.incarnation()];
     }
 
-    private void refreshContacts() {
+    private void scheduleContactRefresh() {
         simulation.at(simulation.nowNanos() + settings.contactsEvery().toNanos(), "contacts refresh", () -> {
             if (areContactsDue()) {
                 sendContacts();
             }
-            refreshContacts();
+            scheduleContactRefresh();
         });
     }
 
     /** Whether to send the core nodes their contacts: after a change, and periodically to draw new random contacts. */
     private boolean areContactsDue() {
-        boolean due = membership.takeChanged() || ++unchangedRounds >= UNCHANGED_ROUNDS_MAX;
+        boolean due = membership.takeChanged() || ++unchangedRounds >= CONTACT_REDRAW_ROUNDS;
         if (due) {
             unchangedRounds = 0;
         }
@@ -437,8 +437,8 @@ public final class SimGroup {
     }
 
     /** Describes why the running nodes do not form a single tree; empty if they do. */
-    public Optional<String> notOneTree() {
-        return TreeShape.notOneTree(this);
+    public Optional<String> treeDefect() {
+        return TreeShape.treeDefect(this);
     }
 
     /** The maximum number of children of a member, not counting its outbound and NAT slots. */
@@ -451,7 +451,7 @@ public final class SimGroup {
      * heartbeats that the root sends down the tree, the time that a node then waits for an ancestor to find a new
      * parent, and the time allowed for the node's own attempt to attach to a new parent.
      */
-    long cycleBoundNanos() {
+    long maxCycleNanos() {
         AttachSettings a = settings.attach();
         return a.beaconTimeout().toNanos()
                 + a.orphanGrace().toNanos()

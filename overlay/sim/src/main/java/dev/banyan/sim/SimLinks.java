@@ -20,28 +20,28 @@ final class SimLinks {
     /** The component that uses a link. It is notified of changes in the link's liveness. */
     interface Owner {
         /** The minimum of the recently measured round-trip times has changed. */
-        void rtt(long link, long nanos);
+        void rttChanged(long link, long nanos);
 
         /** The peer has become suspect because of its silence, or has sent data again. */
         void suspected(long link, boolean suspected);
 
         /** The link was closed because it was silent for too long. */
-        void dead(long link);
+        void timedOut(long link);
     }
 
     /** A representative ping, which the traffic metrics count in place of the skipped pings. */
-    private static final SimWire.Ping COUNTED = new SimWire.Ping(0, false);
+    private static final SimWire.Ping SAMPLE_PING = new SimWire.Ping(0, false);
 
     private static final double SECOND_NANOS = 1e9;
 
-    private static final class Open {
+    private static final class LinkState {
         final long link;
         final Owner owner;
         final LinkLiveness liveness;
         long reportedRttNanos;
         boolean resting;
 
-        Open(long link, Owner owner, LinkLiveness liveness) {
+        LinkState(long link, Owner owner, LinkLiveness liveness) {
             this.link = link;
             this.owner = owner;
             this.liveness = liveness;
@@ -51,33 +51,33 @@ final class SimLinks {
     private final SimShell shell;
     private final LivenessSettings settings;
     /** The open links in the order of their opening. There are few, so a linear search suffices. */
-    private final List<Open> open = new ArrayList<>(4);
+    private final List<LinkState> open = new ArrayList<>(4);
 
-    private final BooleanSupplier calm;
+    private final BooleanSupplier networkQuiescent;
     /** Whether the rate of skipped pings must be recomputed, because the resting links may have changed. */
     private boolean restingLinksChanged;
 
     private double skippedPingsPerSecond;
-    /** The cached earliest deadline of any link; stale if {@link #wakeChanged} is set. */
+    /** The cached earliest deadline of any link; stale if {@link #wakeStale} is set. */
     private long wakeNanos = Long.MAX_VALUE;
 
-    private boolean wakeChanged;
+    private boolean wakeStale;
 
-    SimLinks(SimShell shell, LivenessSettings settings, BooleanSupplier calm) {
+    SimLinks(SimShell shell, LivenessSettings settings, BooleanSupplier networkQuiescent) {
         this.shell = shell;
         this.settings = settings;
-        this.calm = calm;
+        this.networkQuiescent = networkQuiescent;
     }
 
     void opened(long link, Owner owner) {
-        wakeChanged = true;
-        open.add(new Open(link, owner, new LinkLiveness(settings, shell.now())));
+        wakeStale = true;
+        open.add(new LinkState(link, owner, new LinkLiveness(settings, shell.now())));
     }
 
     /** Closes a link that is open or being dialled. */
     void close(long link, String reason) {
         forget(link);
-        shell.add(new SimEffect.CloseLink(link, reason));
+        shell.addEffect(new SimEffect.CloseLink(link, reason));
     }
 
     /** Forgets a link that has been closed by the peer or by a fault. */
@@ -88,72 +88,72 @@ final class SimLinks {
     private void forget(long link) {
         if (open.removeIf(state -> state.link == link)) {
             restingLinksChanged = true;
-            wakeChanged = true;
+            wakeStale = true;
         }
     }
 
     void send(long link, Object message, int bytes) {
-        Open state = find(link);
+        LinkState state = find(link);
         if (state != null) {
             state.liveness.sent(shell.now());
-            wakeChanged = true;
-            shell.add(new SimEffect.SendOnLink(link, message, bytes));
+            wakeStale = true;
+            shell.addEffect(new SimEffect.SendOnLink(link, message, bytes));
         }
     }
 
-    /** See {@link LinkLiveness#pace}. */
-    void pace(long link, long keepAliveNanos) {
-        Open state = find(link);
+    /** See {@link LinkLiveness#setKeepAlive}. */
+    void setKeepAlive(long link, long keepAliveNanos) {
+        LinkState state = find(link);
         if (state != null) {
-            state.liveness.pace(shell.now(), keepAliveNanos, new SplittableRandom(shell.id.digest()).nextInt());
-            if (state.resting && state.liveness.isWaking()) {
+            state.liveness.setKeepAlive(shell.now(), keepAliveNanos, new SplittableRandom(shell.id.digest()).nextInt());
+            if (state.resting && state.liveness.isLeavingIdle()) {
                 state.resting = false;
-                state.liveness.resume(shell.now());
+                state.liveness.restartTimers(shell.now());
             }
             restingLinksChanged = true;
-            wakeChanged = true;
+            wakeStale = true;
         }
     }
 
     /** Whether the link is resting, so that the network neither loses nor holds back a message on it. */
     boolean isResting(long link) {
-        Open state = find(link);
+        LinkState state = find(link);
         return state != null && state.resting;
     }
 
     void received(long link) {
-        Open state = find(link);
+        LinkState state = find(link);
         if (state != null) {
             state.liveness.received(shell.now());
-            wakeChanged = true;
+            wakeStale = true;
         }
     }
 
-    void pinged(long link, SimWire.Ping ping) {
-        Open state = find(link);
+    void pingReceived(long link, SimWire.Ping ping) {
+        LinkState state = find(link);
         if (state == null) {
             return;
         }
-        wakeChanged = true;
+        wakeStale = true;
         if (!ping.echo()) {
             send(link, new SimWire.Ping(ping.sentNanos(), true), SimWire.Ping.BYTES);
-        } else if (state.liveness.ponged(shell.now(), ping.sentNanos()).isPresent()) {
+        } else if (state.liveness.onPong(shell.now(), ping.sentNanos()).isPresent()) {
             long rtt = state.liveness.rttNanos().orElse(0);
             if (rtt != state.reportedRttNanos) {
                 state.reportedRttNanos = rtt;
-                state.owner.rtt(link, rtt);
+                state.owner.rttChanged(link, rtt);
             }
         }
     }
 
     /** Resumes pings when the network stops being quiescent, as if resting links had received data until now. */
-    void disturbed(long nowNanos) {
-        for (Open state : open) {
+    void resumePings(long nowNanos) {
+        for (LinkState state : open) {
             if (state.resting) {
                 state.resting = false;
                 restingLinksChanged = true;
-                wakeChanged = true;
-                state.liveness.resume(nowNanos);
+                wakeStale = true;
+                state.liveness.restartTimers(nowNanos);
             }
         }
     }
@@ -176,7 +176,7 @@ final class SimLinks {
         }
         if (perSecond != skippedPingsPerSecond) {
             skippedPingsPerSecond = perSecond;
-            shell.add(new SimEffect.SendSteadily(COUNTED, SimWire.Ping.BYTES, perSecond));
+            shell.addEffect(new SimEffect.SendSteadily(SAMPLE_PING, SimWire.Ping.BYTES, perSecond));
         }
     }
 
@@ -196,17 +196,17 @@ final class SimLinks {
     }
 
     private void checkLiveness() {
-        wakeChanged = true;
-        for (Open state : List.copyOf(open)) {
+        wakeStale = true;
+        for (LinkState state : List.copyOf(open)) {
             if (!state.resting && state.liveness.nextWakeNanos() <= shell.now()) {
-                for (LinkLiveness.Action action : state.liveness.due(shell.now())) {
+                for (LinkLiveness.Action action : state.liveness.takeDueActions(shell.now())) {
                     run(state, action);
                 }
             }
         }
     }
 
-    private void run(Open state, LinkLiveness.Action action) {
+    private void run(LinkState state, LinkLiveness.Action action) {
         switch (action) {
             case PING -> restOrPing(state, false);
             case KEEP_ALIVE -> restOrPing(state, true);
@@ -214,19 +214,19 @@ final class SimLinks {
             case RECOVER -> state.owner.suspected(state.link, false);
             case GIVE_UP -> {
                 close(state.link, "silent");
-                state.owner.dead(state.link);
+                state.owner.timedOut(state.link);
             }
         }
     }
 
-    private void restOrPing(Open state, boolean keepAlive) {
+    private void restOrPing(LinkState state, boolean keepAlive) {
         if (state.reportedRttNanos > 0
                 && !state.liveness.suspect()
-                && !state.liveness.isWaking()
-                && calm.getAsBoolean()) {
+                && !state.liveness.isLeavingIdle()
+                && networkQuiescent.getAsBoolean()) {
             state.resting = true;
             restingLinksChanged = true;
-        } else if (keepAlive && !calm.getAsBoolean()) {
+        } else if (keepAlive && !networkQuiescent.getAsBoolean()) {
             send(state.link, new SimWire.Ping(LinkLiveness.UNSOLICITED, true), SimWire.Ping.BYTES);
         } else {
             // On a quiescent network, a keep-alive is replaced with a ping. The other end may be resting, in which case
@@ -236,8 +236,8 @@ final class SimLinks {
     }
 
     long nextWakeNanos() {
-        if (wakeChanged) {
-            wakeChanged = false;
+        if (wakeStale) {
+            wakeStale = false;
             wakeNanos = earliestWakeNanos();
         }
         return wakeNanos;
@@ -246,7 +246,7 @@ final class SimLinks {
     private long earliestWakeNanos() {
         long next = Long.MAX_VALUE;
         for (int i = 0; i < open.size(); i++) {
-            Open state = open.get(i);
+            LinkState state = open.get(i);
             if (!state.resting) {
                 next = Math.min(next, state.liveness.nextWakeNanos());
             }
@@ -254,9 +254,9 @@ final class SimLinks {
         return next;
     }
 
-    private @Nullable Open find(long link) {
+    private @Nullable LinkState find(long link) {
         for (int i = 0; i < open.size(); i++) {
-            Open state = open.get(i);
+            LinkState state = open.get(i);
             if (state.link == link) {
                 return state;
             }

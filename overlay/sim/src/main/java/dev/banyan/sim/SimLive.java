@@ -40,18 +40,18 @@ public final class SimLive {
     private final GroupCore group;
     private final SimTree tree;
     private final SimLinks links;
-    private final StreamBook book;
+    private final MessageBoundaries book;
     private final ReceiptLedger receipts;
     private final SimLogs logs = new SimLogs();
     private final TreeMap<StreamId, SimPublisher> publishers = new TreeMap<>();
     private final TreeMap<Long, SubscribingApp> apps = new TreeMap<>();
     private final TreeMap<Long, SimWire.LiveData> dataByHandle = new TreeMap<>();
     private final List<LiveEffect> events = new ArrayList<>();
-    private final Runner runner = new Runner();
+    private final EffectRunner runner = new EffectRunner();
     private long iterations;
     private long lastHandle;
     private long receivedBytes;
-    private boolean runScheduled;
+    private boolean batchScheduled;
     private boolean leaving;
 
     private static final class SubscribingApp {
@@ -66,7 +66,13 @@ public final class SimLive {
         }
     }
 
-    SimLive(SimShell shell, GroupCore group, SimTree tree, SimLinks links, StreamBook book, ReceiptLedger receipts) {
+    SimLive(
+            SimShell shell,
+            GroupCore group,
+            SimTree tree,
+            SimLinks links,
+            MessageBoundaries book,
+            ReceiptLedger receipts) {
         this.shell = shell;
         this.group = group;
         this.tree = tree;
@@ -79,13 +85,13 @@ public final class SimLive {
         return runner;
     }
 
-    private LiveFeed streams() {
+    private LiveFeed liveFeed() {
         return group.streams(shell.now());
     }
 
     /** Exposes the core's internal state to the simulator's invariant checks. */
-    LiveInspection inside() {
-        return new LiveInspection(streams().core());
+    LiveInspection inspection() {
+        return new LiveInspection(liveFeed().core());
     }
 
     /** Returns the subscriber with this subscription number, if any. */
@@ -101,7 +107,9 @@ public final class SimLive {
     /** Whether this node has a subscription to the topic that is ready, and has neither failed nor been terminated. */
     boolean isReadyFor(String topic) {
         for (SubscribingApp app : apps.values()) {
-            if (app.subscriber.covers(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
+            if (app.subscriber.covers(topic)
+                    && app.subscriber.readySinceNanos() >= 0
+                    && !app.subscriber.wasTerminated()) {
                 return true;
             }
         }
@@ -130,11 +138,11 @@ public final class SimLive {
                 return app.subscriber.violation();
             }
         }
-        return receipts.violation().or(() -> logs.violation(inside()));
+        return receipts.violation().or(() -> logs.violation(inspection()));
     }
 
     void drained(long link, long unsentBytes) {
-        int number = tree.number(link);
+        int number = tree.linkNumber(link);
         if (number != 0) {
             tell((core, now) -> core.linkDrained(now, number, unsentBytes));
         }
@@ -147,18 +155,19 @@ public final class SimLive {
             receivedBytes += data.bytes();
             long handle = ++lastHandle;
             dataByHandle.put(handle, data);
-            streams().add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
-            runSoon();
+            liveFeed()
+                    .add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
+            scheduleBatch();
         }
     }
 
     /** Processes received data in a batch after a varying delay, because a real event loop first reads all its sockets. */
-    private void runSoon() {
-        if (!runScheduled) {
-            runScheduled = true;
+    private void scheduleBatch() {
+        if (!batchScheduled) {
+            batchScheduled = true;
             shell.after(ITERATION_NANOS[(int) (iterations++ % ITERATION_NANOS.length)], () -> {
-                runScheduled = false;
-                streams().run(shell.now());
+                batchScheduled = false;
+                liveFeed().run(shell.now());
             });
         }
     }
@@ -166,10 +175,10 @@ public final class SimLive {
     /** Rejects further messages because the node is leaving. Accepted messages are still written to the logs. */
     void leave() {
         leaving = true;
-        checkPublishersClosed();
+        closePublishersIfDrained();
     }
 
-    private void checkPublishersClosed() {
+    private void closePublishersIfDrained() {
         if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
             leaving = false;
             publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
@@ -201,7 +210,7 @@ public final class SimLive {
                     new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
             tell((core, now) ->
                     core.subscribed(now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
-            tell((core, now) -> core.granted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
+            tell((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
         } else if (command instanceof Command.Unsubscribe unsubscribe) {
             apps.remove(unsubscribe.number());
             tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
@@ -221,11 +230,11 @@ public final class SimLive {
         }
         for (int i = 0; i < publish.messages(); i++) {
             var end = book.add(publish.stream(), publish.bytes());
-            publisher.add(end);
+            publisher.enqueue(end);
             if (publish.receipts()) {
-                publisher.receiptAsked();
+                publisher.receiptRequested();
                 receipts.published(publish.stream(), end.number(), end.offset());
-                tell((core, now) -> core.receiptAsked(now, publish.stream(), end.number(), end.offset()));
+                tell((core, now) -> core.receiptRequested(now, publish.stream(), end.number(), end.offset()));
             }
         }
         writeToLog(publisher);
@@ -235,17 +244,17 @@ public final class SimLive {
         long bytes = publisher.takeWritable();
         if (bytes > 0) {
             logs.append(publisher.stream, bytes);
-            long have = logs.have(publisher.stream);
+            long have = logs.endOffset(publisher.stream);
             StreamPosition last = book.boundary(publisher.stream, have);
-            long nextEnd = book.nextEnd(publisher.stream, have);
-            streams().appended((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
-            streams().run(shell.now());
+            long nextEnd = book.partialMessageEnd(publisher.stream, have);
+            liveFeed().addAppendInput((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
+            liveFeed().run(shell.now());
         }
         if (publisher.closing && publisher.waitingBytes() == 0) {
             publisher.closing = false;
             tell((core, now) -> core.publisherClosed(now, publisher.stream));
         }
-        checkPublishersClosed();
+        closePublishersIfDrained();
     }
 
     /** Consumes an application's delivered bytes at its configured rate, and grants credit for more. */
@@ -270,14 +279,14 @@ public final class SimLive {
         app.unconsumedBytes -= bytes;
         app.consumedBytes += bytes;
         long grant = app.consumedBytes + SimSubscriber.AHEAD_BYTES;
-        shell.after(0, () -> tell((core, now) -> core.granted(now, app.subscriber.number, grant)));
+        shell.after(0, () -> tell((core, now) -> core.creditGranted(now, app.subscriber.number, grant)));
     }
 
     private void tell(LiveFeed.Call input) {
-        streams().tell(shell.now(), input);
+        liveFeed().addAndRun(shell.now(), input);
     }
 
-    private final class Runner implements StreamHost {
+    private final class EffectRunner implements StreamHost {
         /**
          * Returns a constant, because simulated processes never pause their clocks. On a real node, this is the offset
          * between the node's clock, which omits pauses, and the monotonic clock, which includes them. The constant is
@@ -301,7 +310,7 @@ public final class SimLive {
 
         @Override
         public void sendData(LiveEffect.SendData effect) {
-            logs.check(effect.stream(), effect.from(), effect.bytes());
+            logs.checkRead(effect.stream(), effect.from(), effect.bytes());
             SimWire.LiveData data = new SimWire.LiveData(effect.alias(), effect.from(), effect.bytes());
             send(effect.link(), data, data.wireBytes());
         }
@@ -320,10 +329,10 @@ public final class SimLive {
                 throw new IllegalStateException("appends data that was not received: " + effect);
             }
             logs.appendAt(effect.stream(), data.from() + effect.skip(), effect.bytes());
-            long have = logs.have(effect.stream());
+            long have = logs.endOffset(effect.stream());
             StreamPosition last = book.boundary(effect.stream(), have);
-            long nextEnd = book.nextEnd(effect.stream(), have);
-            streams().appended((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
+            long nextEnd = book.partialMessageEnd(effect.stream(), have);
+            liveFeed().addAppendInput((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
         }
 
         @Override
@@ -332,7 +341,7 @@ public final class SimLive {
         }
 
         @Override
-        public void restart(LiveEffect.Restart effect) {
+        public void restartLog(LiveEffect.RestartLog effect) {
             logs.begin(effect.stream(), effect.at().offset());
         }
 
@@ -342,12 +351,12 @@ public final class SimLive {
         }
 
         @Override
-        public void discard(LiveEffect.Discard effect) {
+        public void discardLog(LiveEffect.DiscardLog effect) {
             logs.discard(effect.stream());
         }
 
         @Override
-        public void publisherMay(LiveEffect.PublisherMay effect) {
+        public void raisePublishLimit(LiveEffect.RaisePublishLimit effect) {
             SimPublisher publisher = publishers.get(effect.stream());
             if (publisher != null) {
                 publisher.creditEndOffset = effect.until();
@@ -362,18 +371,18 @@ public final class SimLive {
 
         @Override
         public void receiptReady(LiveEffect.ReceiptReady effect) {
-            publisher(effect.stream()).ifPresent(publisher -> publisher.receipt(effect));
+            publisher(effect.stream()).ifPresent(publisher -> publisher.receiptArrived(effect));
             receipts.received(effect);
         }
 
         @Override
-        public void audienceChanged(LiveEffect.AudienceChanged effect) {
-            publisher(effect.stream()).ifPresent(publisher -> publisher.audience(effect.members()));
+        public void subscriberCountChanged(LiveEffect.SubscriberCountChanged effect) {
+            publisher(effect.stream()).ifPresent(publisher -> publisher.subscriberCount(effect.members()));
         }
 
         @Override
         public void subscriptionFailed(LiveEffect.SubscriptionFailed effect) {
-            subscriber(effect.subscription()).ifPresent(SimSubscriber::cut);
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::terminated);
             events.add(effect);
         }
 
@@ -389,7 +398,7 @@ public final class SimLive {
 
         @Override
         public void deliver(LiveEffect.Deliver effect) {
-            logs.check(effect.stream(), effect.from(), effect.bytes());
+            logs.checkRead(effect.stream(), effect.from(), effect.bytes());
             SubscribingApp app = apps.get(effect.subscription());
             if (app != null) {
                 app.subscriber.delivered(effect);
@@ -400,7 +409,7 @@ public final class SimLive {
 
         @Override
         public void gapFound(LiveEffect.GapFound effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.gap(effect));
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.gapFound(effect));
         }
 
         @Override
@@ -409,9 +418,9 @@ public final class SimLive {
         }
 
         @Override
-        public void subscriptionCut(LiveEffect.SubscriptionCut effect) {
+        public void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
             events.add(effect);
-            subscriber(effect.subscription()).ifPresent(SimSubscriber::cut);
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::terminated);
             shell.after(0, () -> tell((core, now) -> core.unsubscribed(now, effect.subscription())));
         }
 
@@ -430,12 +439,12 @@ public final class SimLive {
         }
 
         @Override
-        public void receiverBlocks(LiveEffect.ReceiverBlocks effect) {
+        public void blockedByReceiver(LiveEffect.BlockedByReceiver effect) {
             events.add(effect);
         }
 
         @Override
-        public void demotedHere(LiveEffect.DemotedHere effect) {
+        public void demotedByNeighbour(LiveEffect.DemotedByNeighbour effect) {
             events.add(effect);
         }
 
@@ -445,10 +454,10 @@ public final class SimLive {
         }
 
         @Override
-        public void retire(LiveEffect.Retire effect) {}
+        public void retireLog(LiveEffect.RetireLog effect) {}
 
         @Override
-        public void refused(LiveEffect.Refused effect) {
+        public void limitReached(LiveEffect.LimitReached effect) {
             events.add(effect);
         }
 

@@ -27,7 +27,7 @@ final class SimLogs {
         append(stream, bytes);
     }
 
-    long have(StreamId stream) {
+    long endOffset(StreamId stream) {
         return log(stream)[1];
     }
 
@@ -40,7 +40,7 @@ final class SimLogs {
     }
 
     /** Records a violation unless the log contains the range that is being read. */
-    void check(StreamId stream, long from, long bytes) {
+    void checkRead(StreamId stream, long from, long bytes) {
         long[] log = logs.get(stream);
         if (log == null || from < log[0] || from + bytes > log[1]) {
             violation = Optional.of(stream + ": reads " + from + " to " + (from + bytes) + " of "

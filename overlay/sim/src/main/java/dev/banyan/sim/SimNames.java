@@ -14,12 +14,12 @@ public final class SimNames {
         return new NodeId(name(index), incarnation, Integer.toString(index));
     }
 
-    static NodeId edge(int index, long incarnation) {
+    static NodeId edgeId(int index, long incarnation) {
         return NodeId.edge(name(index), incarnation, linkAddress(index));
     }
 
     /** Returns the ID of an edge node that accepts no incoming connections. */
-    static NodeId outbound(int index, long incarnation) {
+    static NodeId outboundId(int index, long incarnation) {
         return NodeId.outbound(name(index), incarnation);
     }
 

@@ -63,7 +63,7 @@ public final class SimNode implements SimProcess {
      * @param indexOf maps the id of any current or former node to its index
      * @param liveFactory creates the live streams of a node that publishes, subscribes or forwards messages
      */
-    record Surroundings(
+    record SharedContext(
             Observer observer,
             BooleanSupplier calm,
             RootHeartbeatWave beacons,
@@ -87,12 +87,12 @@ public final class SimNode implements SimProcess {
     /** Null if the node accepts all connections. */
     private final @Nullable SimFirewall firewall;
 
-    private final Surroundings surroundings;
+    private final SharedContext shared;
     /** The parent through which this node follows a {@link RootHeartbeatStream}; null if root heartbeats arrive as messages. */
-    private @Nullable SimNode carrier;
+    private @Nullable SimNode heartbeatParent;
 
-    private long lastPlaceTurns;
-    private boolean placeTouched;
+    private long lastPositionVersion;
+    private boolean mayHaveMoved;
     /** Created on first use, so that large groups without live streams have no overhead. */
     private @Nullable SimLive live;
 
@@ -114,25 +114,24 @@ public final class SimNode implements SimProcess {
             SimGroupSettings settings,
             Bootstrap bootstrap,
             RandomGenerator random,
-            Surroundings surroundings) {
+            SharedContext shared) {
         this.contacts = List.copyOf(bootstrap.cluster());
         this.firewall = bootstrap.firewall().orElse(null);
-        this.surroundings = surroundings;
-        this.shell = new SimShell(self.id(), surroundings.sizes());
+        this.shared = shared;
+        this.shell = new SimShell(self.id(), shared.sizes());
         LivenessSettings liveness = settings.liveness();
-        this.links = new SimLinks(shell, liveness, surroundings.calm());
+        this.links = new SimLinks(shell, liveness, shared.calm());
         this.tree = new SimTree(
                 shell,
                 this,
                 builder,
                 links,
-                surroundings.beacons(),
-                surroundings.indexOf(),
+                shared.beacons(),
+                shared.indexOf(),
                 settings.network().linkBuffers().lowWaterBytes());
         this.group = new GroupCore(
                 self, attachment, settings.group(), new GroupCore.Host(tree, () -> tree, tree, this::newLive));
-        this.transfers =
-                new SimTransfers(shell, group, links, settings, random, surroundings.origin(), surroundings.traffic());
+        this.transfers = new SimTransfers(shell, group, links, settings, random, shared.origin(), shared.traffic());
         this.seeds = bootstrap
                 .seeds()
                 .map(setup -> new SimSeeds(shell, setup, random, group))
@@ -140,7 +139,7 @@ public final class SimNode implements SimProcess {
     }
 
     private StreamHost newLive() {
-        SimLive created = surroundings.liveFactory().apply(this);
+        SimLive created = shared.liveFactory().apply(this);
         live = created;
         return created.host();
     }
@@ -152,7 +151,7 @@ public final class SimNode implements SimProcess {
     }
 
     /** Closes the node's publishers, if any, because the node is leaving. */
-    void leavePublishers() {
+    void closePublishers() {
         if (live != null) {
             live.leave();
         }
@@ -163,8 +162,8 @@ public final class SimNode implements SimProcess {
         return live == null ? Optional.empty() : live.violation();
     }
 
-    SimLive newLive(StreamBook book, ReceiptLedger receipts) {
-        return new SimLive(shell, group, tree, links, book, receipts);
+    SimLive newLive(MessageBoundaries boundaries, ReceiptLedger receipts) {
+        return new SimLive(shell, group, tree, links, boundaries, receipts);
     }
 
     boolean isReadyFor(String topic) {
@@ -190,25 +189,26 @@ public final class SimNode implements SimProcess {
     }
 
     /** Reads root heartbeats from a shared stream, as if {@code from} forwarded them. Returns whether to repeat this on the children. */
-    boolean hear(RootHeartbeatStream stream, SimNode from) {
-        boolean changed = attachment().hear(stream, from.id(), from.attachment().delayNanos());
+    boolean followHeartbeats(RootHeartbeatStream stream, SimNode from) {
+        boolean changed = attachment()
+                .followHeartbeats(stream, from.id(), from.attachment().delayNanos());
         if (changed) {
-            carrier = from;
+            heartbeatParent = from;
         }
         return changed;
     }
 
     /** Whether this node follows a heartbeat stream through the given node. */
-    boolean isCarriedBy(SimNode node) {
-        return carrier == node;
+    boolean followsHeartbeatsVia(SimNode node) {
+        return heartbeatParent == node;
     }
 
-    /** Stops following the heartbeat stream, and returns the former {@link #carrier}. */
+    /** Stops following the heartbeat stream, and returns the former {@link #heartbeatParent}. */
     @Nullable
-    SimNode leaveStream() {
-        SimNode former = carrier;
-        carrier = null;
-        attachment().leaveStream();
+    SimNode unfollowHeartbeats() {
+        SimNode former = heartbeatParent;
+        heartbeatParent = null;
+        attachment().unfollowHeartbeats();
         return former;
     }
 
@@ -222,7 +222,7 @@ public final class SimNode implements SimProcess {
     }
 
     SimValues values() {
-        return surroundings.values().get();
+        return shared.values().get();
     }
 
     void contactsChanged(List<NodeId> oldestFirst) {
@@ -235,12 +235,12 @@ public final class SimNode implements SimProcess {
         if (seeds != null) {
             seeds.treeChanged(event);
         }
-        surroundings.observer().changed(shell.now(), shell.id, event);
+        shared.observer().changed(shell.now(), shell.id, event);
     }
 
     @Override
     public List<SimEffect> handle(long nowNanos, SimEvent event) {
-        shell.begin(nowNanos);
+        shell.setNow(nowNanos);
         if (event instanceof SimEvent.Datagram datagram) {
             // Fast path: nearly all events are datagrams, and the visitor would cost another indirection.
             received(datagram);
@@ -259,11 +259,11 @@ public final class SimNode implements SimProcess {
         while (shell.runDueTask()) {
             // A task may schedule further tasks that are already due.
         }
-        long turns = attachment().placeTurns();
-        placeTouched = turns != lastPlaceTurns;
-        lastPlaceTurns = turns;
-        if (placeTouched && carrier != null && attachment().stream() == null) {
-            surroundings.beacons().left(this);
+        long version = attachment().positionVersion();
+        mayHaveMoved = version != lastPositionVersion;
+        lastPositionVersion = version;
+        if (mayHaveMoved && heartbeatParent != null && attachment().heartbeatStream() == null) {
+            shared.beacons().stoppedFollowing(this);
         }
         List<SimEffect> effects = shell.takeEffects();
         if (firewall != null) {
@@ -273,19 +273,19 @@ public final class SimNode implements SimProcess {
     }
 
     /** Whether the last event may have changed this node's parent, children or root. */
-    boolean isPlaceTouched() {
-        return placeTouched;
+    boolean mayHaveChangedTree() {
+        return mayHaveMoved;
     }
 
     private void received(SimEvent.Datagram datagram) {
-        if (firewall != null && !firewall.admits(shell.now(), datagram.from())) {
+        if (firewall != null && !firewall.admitDatagram(shell.now(), datagram.from())) {
             return;
         }
         if (datagram.message() instanceof SimWire.Mail mail) {
             received(mail);
         } else if (seeds != null && datagram.message() instanceof SimWire.Seed mail) {
             seeds.received(mail);
-        } else if (seeds != null && (firewall == null || firewall.accepts(datagram.from()))) {
+        } else if (seeds != null && (firewall == null || firewall.acceptsDial(datagram.from()))) {
             seeds.received((SimWire.DialBack) datagram.message());
         }
     }
@@ -295,9 +295,9 @@ public final class SimNode implements SimProcess {
             return;
         }
         if (mail.message() instanceof AttachMessage) {
-            group.mail(shell.now(), mail.from(), mail.message());
+            group.mailReceived(shell.now(), mail.from(), mail.message());
         } else {
-            tree.build(new Input.Received(mail.from(), mail.message()));
+            tree.runBuilder(new Input.Received(mail.from(), mail.message()));
         }
     }
 
@@ -310,9 +310,9 @@ public final class SimNode implements SimProcess {
     }
 
     @Override
-    public void disturbed(long nowNanos) {
-        links.disturbed(nowNanos);
-        surroundings.beacons().left(this);
+    public void beforeDisturbance(long nowNanos) {
+        links.resumePings(nowNanos);
+        shared.beacons().stoppedFollowing(this);
     }
 
     private final class EventHandler implements SimEvent.Visitor<Boolean> {
@@ -339,16 +339,16 @@ public final class SimNode implements SimProcess {
             SimWire.Hello hello = (SimWire.Hello) event.hello();
             if (!hello.to().isDialable()) {
                 throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
-            } else if (firewall != null && !firewall.accepts(SimNames.index(hello.from()))) {
-                if (firewall.rejects()) {
+            } else if (firewall != null && !firewall.acceptsDial(SimNames.index(hello.from()))) {
+                if (firewall.failsDialsFast()) {
                     shell.refuse(event.link(), SimFirewall.BLOCKED);
                 }
             } else if (!hello.to().equals(shell.id)) {
                 shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
             } else if (hello.kind() instanceof LinkKind.Tree kind) {
-                tree.requested(event.link(), hello, kind);
+                tree.linkRequested(event.link(), hello, kind);
             } else if (hello.kind() instanceof LinkKind.Bulk kind) {
-                transfers.requested(event.link(), hello.from(), kind);
+                transfers.linkRequested(event.link(), hello.from(), kind);
             } else {
                 shell.refuse(event.link(), "unsupported link kind");
             }
@@ -358,7 +358,7 @@ public final class SimNode implements SimProcess {
         @Override
         public Boolean linkOpened(SimEvent.LinkOpened event) {
             if (!tree.opened(event.link())) {
-                transfers.opened(event.link());
+                transfers.dialSucceeded(event.link());
             }
             return true;
         }
@@ -388,15 +388,15 @@ public final class SimNode implements SimProcess {
         @Override
         public Boolean linkMessage(SimEvent.LinkMessage event) {
             links.received(event.link());
-            int number = tree.number(event.link());
+            int number = tree.linkNumber(event.link());
             if (event.message() instanceof SimWire.Ping ping) {
-                links.pinged(event.link(), ping);
+                links.pingReceived(event.link(), ping);
             } else if (number == 0) {
                 transfers.received(event.link(), event.message());
             } else if (event.message() instanceof TreeMessage message) {
                 group.received(shell.now(), number, message);
             } else if (event.message() instanceof SimWire.Directory directory) {
-                surroundings.traffic().get().message(shell.id, directory.message());
+                shared.traffic().get().message(shell.id, directory.message());
                 group.received(shell.now(), number, directory.message());
             } else if (event.message() instanceof SimWire.State state) {
                 group.received(shell.now(), number, state.message());
@@ -428,11 +428,11 @@ public final class SimNode implements SimProcess {
             } else if (event.command() instanceof Input.ContactsChanged changed) {
                 group.contacts(shell.now(), changed.oldestFirst());
             } else if (event.command() instanceof Input.Received received) {
-                group.mail(shell.now(), received.from(), received.message());
+                group.mailReceived(shell.now(), received.from(), received.message());
             } else if (event.command() instanceof SendFile file) {
                 transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
             } else if (event.command() instanceof LimitCrossSite limit) {
-                group.crossSiteLimited(shell.now(), limit.bitsPerSecond());
+                group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
             } else if (event.command() instanceof SendStream stream) {
                 transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
             } else if (event.command() instanceof PutValue put) {
@@ -443,7 +443,7 @@ public final class SimNode implements SimProcess {
             } else if (event.command() instanceof Ask ask) {
                 group.ask(shell.now(), ask.question(), ask.members());
             } else if (event.command() instanceof WantContent content) {
-                transfers.fetches().want(content.key(), content.forAll());
+                transfers.fetches().clientRequested(content.key(), content.forAll());
             } else if (event.command() instanceof SimLive.Command command) {
                 live().command(command);
             } else {

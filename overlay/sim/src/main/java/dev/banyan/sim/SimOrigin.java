@@ -20,7 +20,7 @@ public final class SimOrigin {
     /** The rates, in bytes per second, of the members whose downloads are slower than the others. */
     private final TreeMap<NodeId, Long> slowRates = new TreeMap<>();
 
-    private long servedTwiceBytes;
+    private long duplicateBytes;
 
     private record Served(NodeId member, long atNanos) {}
 
@@ -29,7 +29,7 @@ public final class SimOrigin {
     }
 
     /** Sets the size and the chunk size of all content, and the rate of each download. */
-    public void serve(long contentSize, int chunkSize, long bytesPerSecond) {
+    public void configure(long contentSize, int chunkSize, long bytesPerSecond) {
         this.contentBytes = contentSize;
         this.chunkBytes = chunkSize;
         this.bytesPerSecond = bytesPerSecond;
@@ -59,8 +59,8 @@ public final class SimOrigin {
      * Returns the bytes sent to a member while another member was downloading the same item. The other member counts as
      * downloading if it received the item's previous bytes within the time that two chunks take.
      */
-    public long servedTwiceBytes() {
-        return servedTwiceBytes;
+    public long duplicateBytes() {
+        return duplicateBytes;
     }
 
     long contentBytes() {
@@ -76,12 +76,12 @@ public final class SimOrigin {
     }
 
     /** Returns the time that sending this many bytes takes at the member's download rate. */
-    long nanosFor(NodeId member, long bytes) {
+    long downloadNanos(NodeId member, long bytes) {
         return (long) (bytes * (1e9 / slowRates.getOrDefault(member, bytesPerSecond)));
     }
 
     /** Simulates a speed test: sends up to {@code bytes} for one second, and returns whether the member received them all. */
-    boolean probe(NodeId member, long bytes) {
+    boolean testSpeed(NodeId member, long bytes) {
         long received = Math.min(bytes, slowRates.getOrDefault(member, bytesPerSecond));
         sentBytes += received;
         return received == bytes;
@@ -94,8 +94,10 @@ public final class SimOrigin {
         }
         long now = nowNanos.getAsLong();
         Served last = served.get(key);
-        if (last != null && !last.member().equals(member) && now - last.atNanos() < 2 * nanosFor(member, chunkBytes)) {
-            servedTwiceBytes += bytes;
+        if (last != null
+                && !last.member().equals(member)
+                && now - last.atNanos() < 2 * downloadNanos(member, chunkBytes)) {
+            duplicateBytes += bytes;
         }
         served.put(key, new Served(member, now));
         sentBytes += bytes;

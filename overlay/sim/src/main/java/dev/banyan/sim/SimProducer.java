@@ -14,7 +14,7 @@ import java.util.Optional;
 public record SimProducer(
         long fileBytes, long mostBytes, long bytesPerSecond, Optional<Stall> stall, boolean breaksOff) {
     /** The failure reason that recipients get when the producer aborts. */
-    public static final String BROKE_OFF = "the producer aborted";
+    public static final String ABORT_REASON = "the producer aborted";
 
     /** Pauses the input for {@code nanos} once {@code atBytes} have been produced. */
     public record Stall(long atBytes, long nanos) {}
@@ -37,15 +37,15 @@ public record SimProducer(
                     .orElse(0L);
             shell.after(nanos + pause, () -> {
                 if (next % chunkBytes == 0) {
-                    transfer.grown((int) (next / chunkBytes));
+                    transfer.chunksAvailable((int) (next / chunkBytes));
                 }
                 feed(transfer, shell, next);
             });
         } else if (breaksOff) {
-            transfer.brokeOff(BROKE_OFF);
+            transfer.inputFailed(ABORT_REASON);
         } else {
-            transfer.ended(fileBytes);
-            transfer.grown(transfer.core().header().chunkCount());
+            transfer.inputEnded(fileBytes);
+            transfer.chunksAvailable(transfer.core().header().chunkCount());
         }
     }
 }

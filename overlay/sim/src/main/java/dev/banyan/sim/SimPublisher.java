@@ -14,9 +14,9 @@ public final class SimPublisher {
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();
     private final TreeMap<Long, StreamPosition> unwritten = new TreeMap<>();
     private Optional<String> failure = Optional.empty();
-    private int audience;
-    private int receiptsAsked;
-    long written;
+    private int subscriberCount;
+    private int receiptsRequested;
+    long writtenBytes;
     long creditEndOffset;
     boolean closing;
 
@@ -35,8 +35,8 @@ public final class SimPublisher {
     }
 
     /** The number of receipts requested. */
-    public int receiptsAsked() {
-        return receiptsAsked;
+    public int receiptsRequested() {
+        return receiptsRequested;
     }
 
     /** The reason why the publisher has failed; empty if it has not. */
@@ -45,13 +45,13 @@ public final class SimPublisher {
     }
 
     /** The number of subscribing nodes, as last reported to this publisher. */
-    public int audience() {
-        return audience;
+    public int subscriberCount() {
+        return subscriberCount;
     }
 
     /** Bytes that wait for room in the log. */
     public long waitingBytes() {
-        return unwritten.isEmpty() ? 0 : unwritten.lastEntry().getValue().offset() - written;
+        return unwritten.isEmpty() ? 0 : unwritten.lastEntry().getValue().offset() - writtenBytes;
     }
 
     /** Whether published data is still waiting for room in the log, and the publisher has not failed. */
@@ -59,11 +59,11 @@ public final class SimPublisher {
         return failure.isEmpty() && waitingBytes() > 0;
     }
 
-    void receiptAsked() {
-        receiptsAsked++;
+    void receiptRequested() {
+        receiptsRequested++;
     }
 
-    void add(StreamPosition end) {
+    void enqueue(StreamPosition end) {
         unwritten.put(end.number(), end);
     }
 
@@ -72,16 +72,16 @@ public final class SimPublisher {
         if (unwritten.isEmpty() || failure.isPresent()) {
             return 0;
         }
-        long bytes = Math.min(unwritten.lastEntry().getValue().offset(), creditEndOffset) - written;
+        long bytes = Math.min(unwritten.lastEntry().getValue().offset(), creditEndOffset) - writtenBytes;
         if (bytes <= 0) {
             return 0;
         }
-        written += bytes;
-        unwritten.values().removeIf(end -> end.offset() <= written);
+        writtenBytes += bytes;
+        unwritten.values().removeIf(end -> end.offset() <= writtenBytes);
         return bytes;
     }
 
-    void receipt(LiveEffect.ReceiptReady receipt) {
+    void receiptArrived(LiveEffect.ReceiptReady receipt) {
         receipts.add(receipt);
     }
 
@@ -89,7 +89,7 @@ public final class SimPublisher {
         failure = Optional.of(reason);
     }
 
-    void audience(int members) {
-        audience = members;
+    void subscriberCount(int members) {
+        subscriberCount = members;
     }
 }

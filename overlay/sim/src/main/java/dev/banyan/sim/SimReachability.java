@@ -11,7 +11,7 @@ public interface SimReachability {
     boolean canDial(int from, int to);
 
     /** The public address from which {@code to} sees the connections of {@code from}; empty if no NAT router translates them. */
-    default Optional<String> translated(int from, int to) {
+    default Optional<String> natAddress(int from, int to) {
         return Optional.empty();
     }
 }

@@ -41,7 +41,7 @@ final class SimSeeds implements SeedCore.Actions {
         }
 
         @Override
-        public Optional<String> edgeObstacle() {
+        public Optional<String> edgeRefusalReason() {
             return Optional.empty();
         }
 
@@ -82,38 +82,38 @@ final class SimSeeds implements SeedCore.Actions {
 
     void start() {
         if (!core.publicAddress().isEmpty()) {
-            natTested(core.publicAddress());
+            publicAddressChanged(core.publicAddress());
         }
-        tell(() -> core.joined(shell.now(), GROUP, shell.id));
+        callCore(() -> core.joined(shell.now(), GROUP, shell.id));
     }
 
     void treeChanged(TreeEvent event) {
-        tell(() -> core.treeChanged(shell.now(), GROUP, event));
+        callCore(() -> core.treeChanged(shell.now(), GROUP, event));
     }
 
     void contactsChanged(List<NodeId> contacts) {
-        tell(() -> core.contactsChanged(shell.now(), GROUP, contacts));
+        callCore(() -> core.contactsChanged(shell.now(), GROUP, contacts));
     }
 
     void received(SimWire.Seed mail) {
         int from = SimNames.index(mail.from());
         SeedCore.Endpoints endpoints = new SeedCore.Endpoints(
                 Integer.toString(shell.index),
-                setup.network().translated(from, shell.index).orElse(Integer.toString(from)));
-        tell(() -> core.received(shell.now(), mail.from(), endpoints, mail.message()));
+                setup.network().natAddress(from, shell.index).orElse(Integer.toString(from)));
+        callCore(() -> core.received(shell.now(), mail.from(), endpoints, mail.message()));
     }
 
     void received(SimWire.DialBack test) {
-        tell(() -> core.dialledBack(shell.now(), test.from()));
+        callCore(() -> core.dialledBack(shell.now(), test.from()));
     }
 
     void tick() {
         if (wakeNanos <= shell.now()) {
-            tell(() -> core.tick(shell.now()));
+            callCore(() -> core.tick(shell.now()));
         }
     }
 
-    private void tell(Runnable input) {
+    private void callCore(Runnable input) {
         input.run();
         wakeNanos = core.nextWakeNanos();
     }
@@ -134,7 +134,7 @@ final class SimSeeds implements SeedCore.Actions {
 
     private void send(int index, SeedMessage message) {
         SimWire.Seed mail = new SimWire.Seed(shell.id, message);
-        shell.add(new SimEffect.SendDatagram(index, mail, mail.bytes()));
+        shell.addEffect(new SimEffect.SendDatagram(index, mail, mail.bytes()));
     }
 
     @Override
@@ -144,12 +144,12 @@ final class SimSeeds implements SeedCore.Actions {
 
     @Override
     public void dialBack(NodeId node) {
-        shell.add(new SimEffect.SendDatagram(
+        shell.addEffect(new SimEffect.SendDatagram(
                 SimNames.index(node), new SimWire.DialBack(shell.id), SimWire.DialBack.BYTES));
     }
 
     @Override
-    public void natTested(String publicAddress) {
+    public void publicAddressChanged(String publicAddress) {
         shell.after(0, () -> group.natTested(shell.now(), publicAddress));
     }
 
@@ -159,7 +159,7 @@ final class SimSeeds implements SeedCore.Actions {
     }
 
     @Override
-    public void inform(String message) {}
+    public void logInfo(String message) {}
 
     /** Ignores the warning. Tests observe directly whether the node joins the tree. */
     @Override

@@ -37,26 +37,26 @@ final class SimShell {
         return nowNanos;
     }
 
-    void begin(long now) {
+    void setNow(long now) {
         nowNanos = now;
     }
 
-    void add(SimEffect effect) {
+    void addEffect(SimEffect effect) {
         effects.add(effect);
     }
 
     /** Opens a connection with the id {@code link} to the node with the index {@code to}. */
     void dial(long link, int to, SimWire.Hello hello) {
         int bytes = SimWire.FRAME_BYTES + sizes.hello(hello.from(), hello.to(), hello.kind());
-        add(new SimEffect.OpenLink(link, to, hello, bytes));
+        addEffect(new SimEffect.OpenLink(link, to, hello, bytes));
     }
 
-    void welcome(long link) {
-        add(new SimEffect.AcceptLink(link, "welcome", SimWire.FRAME_BYTES + sizes.welcome(id)));
+    void acceptLink(long link) {
+        addEffect(new SimEffect.AcceptLink(link, "welcome", SimWire.FRAME_BYTES + sizes.welcome(id)));
     }
 
     void refuse(long link, String reason) {
-        add(new SimEffect.RefuseLink(link, reason, SimWire.FRAME_BYTES + sizes.refusal(id, reason)));
+        addEffect(new SimEffect.RefuseLink(link, reason, SimWire.FRAME_BYTES + sizes.refusal(id, reason)));
     }
 
     List<SimEffect> takeEffects() {
@@ -64,7 +64,7 @@ final class SimShell {
     }
 
     /** Allocates an id for an outgoing connection. */
-    long newLink() {
+    long newLinkId() {
         return ++lastLink;
     }
 

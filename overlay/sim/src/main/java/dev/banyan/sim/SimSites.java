@@ -69,11 +69,11 @@ public final class SimSites implements SimTraffic {
     /** The names of all regions and sites, each region before its zones. */
     public SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>();
-        sites.forEach(site -> names.addAll(namesOf(site)));
+        sites.forEach(site -> names.addAll(scopeNames(site)));
         return names;
     }
 
-    private static List<String> namesOf(Site site) {
+    private static List<String> scopeNames(Site site) {
         List<String> scopes = site.scopes();
         return scopes.subList(1, scopes.size());
     }
@@ -81,21 +81,23 @@ public final class SimSites implements SimTraffic {
     /** The indices of the members in a region or site. */
     public List<Integer> membersOf(String name) {
         return IntStream.range(0, siteOfMember.length)
-                .filter(member -> namesOf(siteOf(member)).contains(name))
+                .filter(member -> scopeNames(siteOf(member)).contains(name))
                 .boxed()
                 .toList();
     }
 
     /** Returns the regions and sites that contain the recipient but not the sender. */
-    private List<String> entered(NodeId from, NodeId to) {
+    private List<String> scopesEntered(NodeId from, NodeId to) {
         Site sender = siteOf(SimNames.index(from));
         Site recipient = siteOf(SimNames.index(to));
-        return sender.equals(recipient) ? List.of() : namesOf(recipient).subList(0, recipient.distanceTo(sender) - 1);
+        return sender.equals(recipient)
+                ? List.of()
+                : scopeNames(recipient).subList(0, recipient.distanceTo(sender) - 1);
     }
 
     @Override
-    public void chunk(NodeId from, NodeId to, int bytes) {
-        entered(from, to).forEach(name -> enteredBytes.merge(name, (long) bytes, Long::sum));
+    public void chunkArrived(NodeId from, NodeId to, int bytes) {
+        scopesEntered(from, to).forEach(name -> enteredBytes.merge(name, (long) bytes, Long::sum));
     }
 
     /** The file data that has entered a region or site since the last {@link #resetCounts}, in bytes. */
@@ -108,14 +110,14 @@ public final class SimSites implements SimTraffic {
     }
 
     /** Returns, for each region and site, the number of members inside it whose parent is outside it. */
-    public SortedMap<String, Integer> treeEntries(SimGroup group) {
+    public SortedMap<String, Integer> enteringEdgeCounts(SimGroup group) {
         SortedMap<String, Integer> entries = new TreeMap<>();
         names().forEach(name -> entries.put(name, 0));
         for (SimNode node : group.alive()) {
             node.attachment()
                     .parent()
-                    .ifPresent(
-                            parent -> entered(parent, node.id()).forEach(name -> entries.merge(name, 1, Integer::sum)));
+                    .ifPresent(parent ->
+                            scopesEntered(parent, node.id()).forEach(name -> entries.merge(name, 1, Integer::sum)));
         }
         return entries;
     }
@@ -125,13 +127,13 @@ public final class SimSites implements SimTraffic {
      * re-enters the root's own region or site.
      */
     public boolean isEnteredOnce(SimGroup group) {
-        return group.notOneTree().isEmpty()
+        return group.treeDefect().isEmpty()
                 && group.alive()
                         .get(0)
                         .attachment()
                         .root()
-                        .map(root -> namesOf(siteOf(SimNames.index(root.id()))))
-                        .filter(rootScopes -> treeEntries(group).entrySet().stream()
+                        .map(root -> scopeNames(siteOf(SimNames.index(root.id()))))
+                        .filter(rootScopes -> enteringEdgeCounts(group).entrySet().stream()
                                 .allMatch(entry -> entry.getValue() <= (rootScopes.contains(entry.getKey()) ? 0 : 1)))
                         .isPresent();
     }
@@ -141,7 +143,7 @@ public final class SimSites implements SimTraffic {
         SimGroup group =
                 new SimGroup(seed, settings, this::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), sizes);
         group.watchTraffic(this);
-        group.labelSites(this::siteOf);
+        group.setSites(this::siteOf);
         IntStream.range(0, siteOfMember.length)
                 .forEach(member -> group.simulation().limitUplink(member, uplinkBitsPerSecond));
         return group;

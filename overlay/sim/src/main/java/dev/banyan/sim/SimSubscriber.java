@@ -24,21 +24,21 @@ public final class SimSubscriber {
     public record Gap(long from, long to, Optional<GapReason> reason) {}
 
     /** The subscriber's progress in one stream. */
-    public static final class Reading {
+    public static final class StreamProgress {
         private final List<Gap> gaps = new ArrayList<>();
         private long offset;
-        private long last;
-        private long first;
+        private long lastNumber;
+        private long firstNumber;
         private boolean ended;
 
         /** The number of the last message that was delivered completely or is covered by a gap. */
-        public long last() {
-            return last;
+        public long lastNumber() {
+            return lastNumber;
         }
 
         /** The number of the first message that the subscription requested. */
-        public long first() {
-            return first;
+        public long firstNumber() {
+            return firstNumber;
         }
 
         /** The gaps in the stream, in order. */
@@ -55,23 +55,23 @@ public final class SimSubscriber {
     final long number;
     private final String key;
     private final @Nullable TopicFilter pattern;
-    private final StreamBook book;
-    private final TreeMap<StreamId, Reading> readings = new TreeMap<>();
+    private final MessageBoundaries boundaries;
+    private final TreeMap<StreamId, StreamProgress> progressByStream = new TreeMap<>();
     private Optional<String> violation = Optional.empty();
     private long readySinceNanos = -1;
     private long interruptedNanos = -1;
     private boolean demoted;
-    private boolean cut;
-    private long takenBytes;
+    private boolean terminated;
+    private long deliveredBytes;
 
     /**
      * @param key the name of a topic, or the {@link TopicFilter#key} of a pattern
      */
-    SimSubscriber(long number, String key, StreamBook book) {
+    SimSubscriber(long number, String key, MessageBoundaries boundaries) {
         this.number = number;
         this.key = key;
         this.pattern = TopicFilter.ofKey(key);
-        this.book = book;
+        this.boundaries = boundaries;
     }
 
     /** Whether the subscription covers a topic, by name or by pattern. */
@@ -80,8 +80,8 @@ public final class SimSubscriber {
     }
 
     /** The subscriber's progress in each stream. */
-    public SortedMap<StreamId, Reading> readings() {
-        return readings;
+    public SortedMap<StreamId, StreamProgress> progressByStream() {
+        return progressByStream;
     }
 
     /** The time at which the subscription became ready; -1 if it is not yet ready. */
@@ -95,13 +95,13 @@ public final class SimSubscriber {
     }
 
     /** Whether the subscription has failed, or was ended because the subscriber was too slow. */
-    public boolean wasCut() {
-        return cut;
+    public boolean wasTerminated() {
+        return terminated;
     }
 
     /** The total bytes delivered, over all streams. */
-    public long takenBytes() {
-        return takenBytes;
+    public long deliveredBytes() {
+        return deliveredBytes;
     }
 
     /** Describes the first violation of the delivery guarantees; empty if there was none. */
@@ -126,40 +126,40 @@ public final class SimSubscriber {
         demoted = true;
     }
 
-    void cut() {
-        cut = true;
+    void terminated() {
+        terminated = true;
     }
 
     void started(LiveEffect.StreamStarted start) {
         if (!covers(start.stream().topic())) {
             fail(start.stream(), "was not subscribed to");
         }
-        Reading known = readings.get(start.stream());
-        boolean resumes = start.fromNumber() == LiveEffect.StreamStarted.GO_ON;
+        StreamProgress known = progressByStream.get(start.stream());
+        boolean resumes = start.fromNumber() == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED;
         if (known != null && !resumes) {
-            fail(start.stream(), "restarts from " + start.fromNumber() + " after " + known.last);
+            fail(start.stream(), "restarts from " + start.fromNumber() + " after " + known.lastNumber);
         }
-        Reading reading = known == null ? new Reading() : known;
-        readings.put(start.stream(), reading);
+        StreamProgress reading = known == null ? new StreamProgress() : known;
+        progressByStream.put(start.stream(), reading);
         long at = start.at().number();
         long from = start.fromNumber();
         if (resumes) {
-            from = known == null ? at + 1 : known.last + 1;
+            from = known == null ? at + 1 : known.lastNumber + 1;
         }
         if (known == null) {
-            reading.first = from;
+            reading.firstNumber = from;
         }
         reading.offset = start.at().offset();
         reading.ended = false;
-        reading.last = Math.max(at, from - 1);
+        reading.lastNumber = Math.max(at, from - 1);
         if (at >= from) {
             reading.gaps.add(new Gap(from, at, Optional.empty()));
         }
     }
 
     void delivered(LiveEffect.Deliver delivery) {
-        Reading reading = readings.get(delivery.stream());
-        takenBytes += delivery.bytes();
+        StreamProgress reading = progressByStream.get(delivery.stream());
+        deliveredBytes += delivery.bytes();
         if (reading == null || reading.ended || reading.offset != delivery.from()) {
             fail(
                     delivery.stream(),
@@ -168,26 +168,27 @@ public final class SimSubscriber {
             return;
         }
         reading.offset += delivery.bytes();
-        reading.last = Math.max(
-                reading.last, book.boundary(delivery.stream(), reading.offset).number());
+        reading.lastNumber = Math.max(
+                reading.lastNumber,
+                boundaries.boundary(delivery.stream(), reading.offset).number());
     }
 
-    void gap(LiveEffect.GapFound gap) {
-        Reading reading = readings.get(gap.stream());
+    void gapFound(LiveEffect.GapFound gap) {
+        StreamProgress reading = progressByStream.get(gap.stream());
         StreamPosition resume = gap.resume();
         if (reading == null || resume.offset() < reading.offset) {
             fail(gap.stream(), "a gap up to " + resume + ", before data that was already delivered");
             return;
         }
-        if (resume.number() > reading.last) {
-            reading.gaps.add(new Gap(reading.last + 1, resume.number(), Optional.of(gap.reason())));
+        if (resume.number() > reading.lastNumber) {
+            reading.gaps.add(new Gap(reading.lastNumber + 1, resume.number(), Optional.of(gap.reason())));
         }
         reading.offset = resume.offset();
-        reading.last = Math.max(reading.last, resume.number());
+        reading.lastNumber = Math.max(reading.lastNumber, resume.number());
     }
 
     void ended(StreamId stream) {
-        Reading reading = readings.get(stream);
+        StreamProgress reading = progressByStream.get(stream);
         if (reading == null || reading.ended) {
             fail(stream, "ended twice, or before it started");
         } else {

@@ -9,7 +9,7 @@ public interface SimTraffic {
     SimTraffic IGNORED = (from, to, bytes) -> {};
 
     /** A chunk with {@code bytes} of payload has arrived. */
-    void chunk(NodeId from, NodeId to, int bytes);
+    void chunkArrived(NodeId from, NodeId to, int bytes);
 
     /** A control message about transfers has arrived from the member's parent or child in the distribution tree. */
     default void message(NodeId to, TransferMessage message) {}

@@ -44,9 +44,9 @@ public final class SimTransfer implements SimLinks.Owner {
      * acts on them. Members that request chunks from each other exchange hundreds of these frames a second. Letting the
      * core decide what to send and request after each frame would dominate the cost of a simulation.
      */
-    private static final long GATHER_NANOS = 20_000_000;
+    private static final long GOSSIP_DELAY_NANOS = 20_000_000;
 
-    private static final long UNKNOWN = Long.MIN_VALUE;
+    private static final long NOT_COMPUTED = Long.MIN_VALUE;
 
     private final SimShell shell;
     private final SimLinks simLinks;
@@ -60,7 +60,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final RandomGenerator random;
     private final TransferCore core;
     private boolean batchOpen;
-    private long wakeNanos = UNKNOWN;
+    private long wakeNanos = NOT_COMPUTED;
     private final CoreInspection inspection;
     private final boolean isSource;
     private final long lowWaterBytes;
@@ -77,7 +77,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private long lastChunkNanos = -1;
     private long finishedNanos = -1;
     /** At the source, the number of leading chunks that it has downloaded or read from a pipe so far. */
-    private int grownChunks;
+    private int availableChunks;
     /** At the source, a requested digest page whose chunks are not all available yet; -1 if there is none. */
     private int awaitedPage = -1;
     /** Whether this node has finished looking for existing data of the file. */
@@ -103,7 +103,7 @@ public final class SimTransfer implements SimLinks.Owner {
         this.simLinks = simLinks;
         this.disk = disk;
         this.leftover = leftover;
-        this.grownChunks =
+        this.availableChunks =
                 core.header().kind().isCompleteAtStart() ? core.header().chunkCount() : 0;
         this.random = random;
         this.core = core;
@@ -135,14 +135,14 @@ public final class SimTransfer implements SimLinks.Owner {
         } else if (inlineContent) {
             inFile.set(0, header.chunkCount());
             execute(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
-        } else if (disk.former().isPresent() && header.supportsDelta()) {
+        } else if (disk.earlierVersion().isPresent() && header.supportsDelta()) {
             searching = true;
-            execute(core.mayHave(shell.now(), Bitmap.all(header.chunkCount())));
-            execute(core.pagesWanted(shell.now(), header.pageCount()));
+            execute(core.holdBackChunks(shell.now(), Bitmap.all(header.chunkCount())));
+            execute(core.requestPagesEarly(shell.now(), header.pageCount()));
             execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         } else {
             comparing = leftover.finished();
-            execute(core.mayHave(
+            execute(core.holdBackChunks(
                     shell.now(),
                     comparing ? Bitmap.all(header.chunkCount()) : Bitmap.of(header.chunkCount(), leftover.chunks())));
             execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
@@ -150,7 +150,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     /** The peers to which a bulk link is open. */
-    public List<NodeId> linkedTo() {
+    public List<NodeId> linkedPeers() {
         return byLink.values().stream().map(bulk -> bulk.peer).toList();
     }
 
@@ -180,7 +180,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     /** Describes how the transfer's memory use exceeds its window; empty if it does not. */
-    Optional<String> overBound() {
+    Optional<String> windowViolation() {
         if (inspection.unstoredBytes() > core.windowBytes()) {
             return Optional.of(core.header().id() + " has " + inspection.unstoredBytes() + " bytes not stored, window "
                     + core.windowBytes());
@@ -195,7 +195,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     private void execute(List<TransferEffect> effects) {
-        wakeNanos = UNKNOWN;
+        wakeNanos = NOT_COMPUTED;
         for (TransferEffect effect : effects) {
             effect.accept(runner);
         }
@@ -223,31 +223,31 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /** Like {@link #batch}, but defers the decision until a call that is not gossip, or for at most {@link #GATHER_NANOS}. */
-    private void gather(TransferCore.Call call) {
-        long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
+    /** Like {@link #batch}, but defers the decision until a call that is not gossip, or for at most {@link #GOSSIP_DELAY_NANOS}. */
+    private void batchGossip(TransferCore.Call call) {
+        long dueNanos = Math.min(nextWakeNanos(), shell.now() + GOSSIP_DELAY_NANOS);
         execute(core.batch(shell.now(), call));
         wakeNanos = dueNanos;
     }
 
     long nextWakeNanos() {
-        if (wakeNanos == UNKNOWN) {
+        if (wakeNanos == NOT_COMPUTED) {
             wakeNanos = core.nextWakeNanos();
         }
         return wakeNanos;
     }
 
     void planned(List<Optional<NodeId>> parents) {
-        execute(core.planned(shell.now(), parents));
+        execute(core.setPlannedParents(shell.now(), parents));
     }
 
-    void tell(TransferCore.Call call) {
+    void callCore(TransferCore.Call call) {
         execute(call.on(core, shell.now()));
     }
 
     /** Calls the transfer coordinator once the current event has been handled. */
-    private void report(TransferCoordinator.Call call) {
-        shell.after(0, () -> transfers.tell(call));
+    private void callCoordinator(TransferCoordinator.Call call) {
+        shell.after(0, () -> transfers.callCoordinator(call));
     }
 
     void cancel(String reason) {
@@ -284,8 +284,8 @@ public final class SimTransfer implements SimLinks.Owner {
         }
     }
 
-    static TransferCoordinator.Closing closing(boolean lost) {
-        return lost ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
+    static TransferCoordinator.BulkLinkCloseReason closing(boolean lost) {
+        return lost ? TransferCoordinator.BulkLinkCloseReason.LOST : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
     }
 
     void closeLinksTo(NodeId peer, String reason) {
@@ -303,7 +303,7 @@ public final class SimTransfer implements SimLinks.Owner {
             return;
         }
         if (message instanceof SimWire.Control control && isGossip(control.frame())) {
-            gather((current, now) -> current.frameReceived(now, bulk.number, control.frame()));
+            batchGossip((current, now) -> current.frameReceived(now, bulk.number, control.frame()));
         } else if (message instanceof SimWire.Control control) {
             execute(core.frameReceived(shell.now(), bulk.number, control.frame()));
         } else if (message instanceof SimWire.Page page) {
@@ -320,30 +320,30 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     /** At the source, reports that the first {@code chunks} chunks have been downloaded or read from the pipe. */
-    void grown(int chunks) {
-        grownChunks = chunks;
-        makeAwaitedPage();
+    void chunksAvailable(int chunks) {
+        availableChunks = chunks;
+        makePageIfReady();
     }
 
     /** At the source, reports the end of the piped input and its total length. */
-    void ended(long fileBytes) {
+    void inputEnded(long fileBytes) {
         execute(core.streamEnded(shell.now(), BulkFrame.End.of(fileBytes, DIGEST)));
     }
 
     /** At the source, reports that reading the file's content has failed. */
-    void brokeOff(String reason) {
+    void inputFailed(String reason) {
         execute(core.sourceFailed(shell.now(), reason));
     }
 
-    private void makeAwaitedPage() {
+    private void makePageIfReady() {
         int page = awaitedPage;
         TransferHeader header = core.header();
         if (page >= 0
                 && page < header.pageCount()
-                && header.firstChunk(page) + header.pageChunks(page) <= grownChunks) {
+                && header.firstChunkOfPage(page) + header.chunkCountOfPage(page) <= availableChunks) {
             awaitedPage = -1;
-            long bytes = (long) header.pageChunks(page) * header.chunkBytes();
-            shell.after(disk.digestNanos(shell.now(), bytes), () -> execute(core.pageReady(shell.now(), page)));
+            long bytes = (long) header.chunkCountOfPage(page) * header.chunkBytes();
+            shell.after(disk.queueDigest(shell.now(), bytes), () -> execute(core.pageReady(shell.now(), page)));
         }
     }
 
@@ -359,7 +359,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     @Override
-    public void rtt(long link, long nanos) {
+    public void rttChanged(long link, long nanos) {
         // Transfers do not use round-trip times.
     }
 
@@ -372,7 +372,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     @Override
-    public void dead(long link) {
+    public void timedOut(long link) {
         closed(link, true);
     }
 
@@ -398,7 +398,7 @@ public final class SimTransfer implements SimLinks.Owner {
         @Override
         public void sendPage(TransferEffect.SendPage effect) {
             int bytes = core.header().pageBytes(effect.page());
-            int all = bytes + core.header().pageSumBytes(effect.page());
+            int all = bytes + core.header().pageChecksumBytes(effect.page());
             send(effect.link(), new SimWire.Page(effect.page(), bytes), SimWire.FRAME_BYTES + shell.sizes.page(all));
         }
 
@@ -432,7 +432,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 throw new IllegalStateException("chunk " + index + " is verified twice");
             }
             inMemory.set(index);
-            shell.after(disk.digestNanos(shell.now(), chunk.bytes()), () -> {
+            shell.after(disk.queueDigest(shell.now(), chunk.bytes()), () -> {
                 if (chunk.corrupt()) {
                     inMemory.clear(index);
                     execute(core.chunkRejected(shell.now(), index));
@@ -446,8 +446,8 @@ public final class SimTransfer implements SimLinks.Owner {
         }
 
         private void store(int index, int bytes) {
-            shell.after(disk.storeNanos(shell.now(), bytes), () -> {
-                if (!disk.store(bytes)) {
+            shell.after(disk.queueWrite(shell.now(), bytes), () -> {
+                if (!disk.tryAllocate(bytes)) {
                     execute(core.storeFailed(shell.now(), "No space left on device"));
                     return;
                 }
@@ -477,22 +477,22 @@ public final class SimTransfer implements SimLinks.Owner {
             pagesKept++;
             if (searching && pagesKept == core.header().pageCount()) {
                 searching = false;
-                shell.after(disk.compareNanos(shell.now(), core.header().fileBytes()), this::earlierVersionSearched);
+                shell.after(disk.queueCompare(shell.now(), core.header().fileBytes()), this::earlierVersionSearched);
             }
-            int first = core.header().firstChunk(effect.page());
-            int chunks = core.header().pageChunks(effect.page());
+            int first = core.header().firstChunkOfPage(effect.page());
+            int chunks = core.header().chunkCountOfPage(effect.page());
             BitSet found = (BitSet) leftover.chunks().clone();
             found.clear(0, first);
             found.clear(first + chunks, Math.max(first + chunks, found.length()));
             if (!isSource && (comparing || !found.isEmpty())) {
                 long bytes = (long) chunks * core.header().chunkBytes();
-                shell.after(disk.compareNanos(shell.now(), bytes), () -> found(found, chunks));
+                shell.after(disk.queueCompare(shell.now(), bytes), () -> found(found, chunks));
             }
         }
 
         private void earlierVersionSearched() {
-            found(disk.former().orElseThrow(), core.header().chunkCount());
-            execute(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+            found(disk.earlierVersion().orElseThrow(), core.header().chunkCount());
+            execute(core.holdBackChunks(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
 
         /** Reports the chunks found on disk to the core, including any that have meanwhile arrived over a link. */
@@ -503,7 +503,8 @@ public final class SimTransfer implements SimLinks.Owner {
             execute(core.chunksFound(shell.now(), Bitmap.of(core.header().chunkCount(), chunks)));
             if (comparing && chunks.cardinality() < expected) {
                 comparing = false;
-                execute(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+                execute(core.holdBackChunks(
+                        shell.now(), Bitmap.none(core.header().chunkCount())));
             }
         }
 
@@ -515,7 +516,7 @@ public final class SimTransfer implements SimLinks.Owner {
         @Override
         public void makePage(TransferEffect.MakePage effect) {
             awaitedPage = effect.page();
-            makeAwaitedPage();
+            makePageIfReady();
         }
 
         @Override
@@ -537,8 +538,8 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void streamEnds(TransferEffect.StreamEnds effect) {
-            report((coordinator, now) ->
-                    coordinator.streamEnded(now, core.header().id()));
+            callCoordinator((coordinator, now) ->
+                    coordinator.pipedInputEnded(now, core.header().id()));
         }
 
         @Override
@@ -547,9 +548,9 @@ public final class SimTransfer implements SimLinks.Owner {
             if (bulk != null) {
                 byLink.remove(bulk.link);
                 simLinks.close(bulk.link, effect.reason());
-                TransferCoordinator.Closing closing = effect.cause().isPeersFault()
-                        ? TransferCoordinator.Closing.PEER_AT_FAULT
-                        : TransferCoordinator.Closing.ORDERLY;
+                TransferCoordinator.BulkLinkCloseReason closing = effect.cause().isPeersFault()
+                        ? TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT
+                        : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
                 shell.after(0, () -> transfers.linkClosed(core.header(), bulk.peer, closing));
             }
         }
@@ -558,21 +559,21 @@ public final class SimTransfer implements SimLinks.Owner {
         public void linkDone(TransferEffect.LinkDone effect) {
             BulkLink bulk = byNumber.get(effect.link());
             if (bulk != null) {
-                report((coordinator, now) ->
+                callCoordinator((coordinator, now) ->
                         coordinator.bulkLinkDone(now, core.header().id(), bulk.peer));
             }
         }
 
         @Override
         public void linksWanted(TransferEffect.LinksWanted effect) {
-            report((coordinator, now) ->
+            callCoordinator((coordinator, now) ->
                     coordinator.bulkLinksWanted(now, core.header().id()));
         }
 
         @Override
-        public void peersWanted(TransferEffect.PeersWanted effect) {
-            report((coordinator, now) ->
-                    coordinator.peersWanted(now, core.header().id()));
+        public void pullPeersWanted(TransferEffect.PullPeersWanted effect) {
+            callCoordinator((coordinator, now) ->
+                    coordinator.pullPeersWanted(now, core.header().id()));
         }
 
         @Override
@@ -594,12 +595,13 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void measured(TransferEffect.Measured effect) {
-            report((coordinator, now) -> coordinator.measured(now, core.header().id(), effect.rate()));
+            callCoordinator((coordinator, now) ->
+                    coordinator.ratesMeasured(now, core.header().id(), effect.rate()));
         }
 
         @Override
         public void slotWanted(TransferEffect.SlotWanted effect) {
-            report((coordinator, now) ->
+            callCoordinator((coordinator, now) ->
                     coordinator.slotWanted(now, core.header().id(), effect.request()));
         }
 

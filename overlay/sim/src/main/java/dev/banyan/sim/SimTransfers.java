@@ -100,12 +100,12 @@ public final class SimTransfers {
     }
 
     /** Describes the first transfer whose memory use exceeds its window; empty if there is none. */
-    Optional<String> overBound() {
+    Optional<String> windowViolation() {
         if (transfers.isEmpty()) {
             return Optional.empty();
         }
         for (SimTransfer transfer : transfers.values()) {
-            Optional<String> violation = transfer.overBound();
+            Optional<String> violation = transfer.windowViolation();
             if (violation.isPresent()) {
                 return violation;
             }
@@ -118,7 +118,7 @@ public final class SimTransfers {
         return new TransferId(shell.id.name(), shell.id.incarnation(), sendCount + 1);
     }
 
-    TransferId takeId() {
+    TransferId allocateId() {
         TransferId id = nextId();
         sendCount++;
         return id;
@@ -126,7 +126,7 @@ public final class SimTransfers {
 
     /** Starts sending a file. */
     void send(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {
-        TransferId id = takeId();
+        TransferId id = allocateId();
         TransferHeader header = new TransferHeader(
                 id,
                 shell.id,
@@ -140,12 +140,12 @@ public final class SimTransfers {
         Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
                 : Optional.empty();
-        tell((coordinator, now) -> coordinator.send(now, header, 0, content));
+        callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, content));
     }
 
     /** Starts sending data that is still being produced, as if it were read from a pipe. */
     void send(SimProducer producer, int chunkBytes, int stripes) {
-        TransferId id = takeId();
+        TransferId id = allocateId();
         TransferHeader header = new TransferHeader(
                 id,
                 shell.id,
@@ -156,12 +156,12 @@ public final class SimTransfers {
                 stripes,
                 RecipientSet.ALL,
                 new TransferKind.Piped(producer.mostBytes(), 0));
-        tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+        callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
         // Deferred, because the transfer exists only once the effects of the call above have been executed.
         shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
     }
 
-    void tell(TransferCoordinator.Call call) {
+    void callCoordinator(TransferCoordinator.Call call) {
         group.transfer(shell.now(), call);
     }
 
@@ -183,7 +183,7 @@ public final class SimTransfers {
 
     // ---- links
 
-    void requested(long link, NodeId from, LinkKind.Bulk kind) {
+    void linkRequested(long link, NodeId from, LinkKind.Bulk kind) {
         SimTransfer transfer = transfers.get(TransferId.parse(kind.transferId()));
         Optional<LinkRole> role = transfer == null
                 ? Optional.empty()
@@ -192,15 +192,15 @@ public final class SimTransfers {
             shell.refuse(link, "not a transfer with a neighbour");
             return;
         }
-        shell.welcome(link);
+        shell.acceptLink(link);
         transfer.opened(link, from, role.get());
     }
 
-    void opened(long link) {
+    void dialSucceeded(long link) {
         Dial dial = dials.remove(link);
         SimTransfer transfer = dial == null ? null : transfers.get(dial.id());
         if (dial == null || transfer == null) {
-            shell.add(new SimEffect.CloseLink(link, "no longer needed"));
+            shell.addEffect(new SimEffect.CloseLink(link, "no longer needed"));
         } else {
             transfer.opened(link, dial.peer(), LinkRole.PARENT);
         }
@@ -214,23 +214,24 @@ public final class SimTransfers {
     void closed(long link, boolean processGone, boolean refused) {
         Dial dial = dials.remove(link);
         if (dial != null) {
-            TransferCoordinator.Closing closing =
-                    refused ? TransferCoordinator.Closing.ORDERLY : TransferCoordinator.Closing.UNREACHABLE;
-            tell((coordinator, now) -> coordinator.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
+            TransferCoordinator.BulkLinkCloseReason closing = refused
+                    ? TransferCoordinator.BulkLinkCloseReason.ORDERLY
+                    : TransferCoordinator.BulkLinkCloseReason.UNREACHABLE;
+            callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
         } else {
-            owner(link).ifPresent(t -> t.closed(link, processGone));
+            transferUsing(link).ifPresent(t -> t.closed(link, processGone));
         }
     }
 
     void received(long link, Object message) {
-        owner(link).ifPresent(t -> t.received(link, message));
+        transferUsing(link).ifPresent(t -> t.received(link, message));
     }
 
     void drained(long link, long unsentBytes) {
-        owner(link).ifPresent(t -> t.drained(link, unsentBytes));
+        transferUsing(link).ifPresent(t -> t.drained(link, unsentBytes));
     }
 
-    private Optional<SimTransfer> owner(long link) {
+    private Optional<SimTransfer> transferUsing(long link) {
         for (SimTransfer transfer : transfers.values()) {
             if (transfer.owns(link)) {
                 return Optional.of(transfer);
@@ -246,32 +247,33 @@ public final class SimTransfers {
     }
 
     void chunkReceived(NodeId peer, int bytes) {
-        traffic.get().chunk(peer, shell.id, bytes);
+        traffic.get().chunkArrived(peer, shell.id, bytes);
     }
 
     void linkOpened(TransferHeader header, NodeId peer) {
-        tell((coordinator, now) -> coordinator.bulkLinkOpened(now, header.id(), peer));
+        callCoordinator((coordinator, now) -> coordinator.bulkLinkOpened(now, header.id(), peer));
     }
 
-    void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing) {
-        tell((coordinator, now) -> coordinator.bulkLinkClosed(now, header.id(), peer, closing));
+    void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.BulkLinkCloseReason closing) {
+        callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, header.id(), peer, closing));
     }
 
     void progressed(TransferHeader header, MemberState state) {
         Hook run = hook;
         if (run != null && state instanceof MemberState.Verified) {
-            tellHook(header.id(), HookRun.UNDER_WAY);
-            shell.after(run.nanos(), () -> tellHook(header.id(), run.end()));
+            reportHook(header.id(), HookRun.IN_PROGRESS);
+            shell.after(run.nanos(), () -> reportHook(header.id(), run.end()));
             return;
         }
-        tell((coordinator, now) -> coordinator.localState(now, header.id(), state));
+        callCoordinator((coordinator, now) -> coordinator.localStateChanged(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
             header.kind().cacheKey().ifPresent(key -> fetches.completed(header));
         }
     }
 
-    private void tellHook(TransferId id, HookRun run) {
-        tell((coordinator, now) -> coordinator.localState(now, id, new MemberState.Verified(Optional.of(run))));
+    private void reportHook(TransferId id, HookRun run) {
+        callCoordinator((coordinator, now) ->
+                coordinator.localStateChanged(now, id, new MemberState.Verified(Optional.of(run))));
     }
 
     // ---- actions that the GroupCore requests
@@ -298,12 +300,12 @@ public final class SimTransfers {
     private SimDisk.Leftover leftover(TransferHeader header) {
         return header.kind()
                 .cacheKey()
-                .map(key -> new SimDisk.Leftover(fetches.copy(key), false))
+                .map(key -> new SimDisk.Leftover(fetches.chunksOf(key), false))
                 .orElseGet(disk::leftover);
     }
 
     void openBulkLink(TransferId id, NodeId peer) {
-        long link = shell.newLink();
+        long link = shell.newLinkId();
         dials.put(link, new Dial(id, peer));
         shell.dial(link, SimNames.index(peer), new SimWire.Hello(shell.id, peer, new LinkKind.Bulk(id.toString())));
     }
@@ -312,7 +314,7 @@ public final class SimTransfers {
         dials.entrySet().removeIf(dial -> {
             boolean unwanted = dial.getValue().equals(new Dial(effect.id(), effect.peer()));
             if (unwanted) {
-                shell.add(new SimEffect.CloseLink(dial.getKey(), "no longer a neighbour"));
+                shell.addEffect(new SimEffect.CloseLink(dial.getKey(), "no longer a neighbour"));
             }
             return unwanted;
         });
@@ -325,23 +327,24 @@ public final class SimTransfers {
     void makePlan(CoordinatorEffect.MakePlan effect) {
         effect.job().run();
         shell.after(
-                PLANNING_NANOS, () -> tell((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job())));
+                PLANNING_NANOS,
+                () -> callCoordinator((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job())));
     }
 
-    void planned(CoordinatorEffect.Planned effect) {
-        later(effect.id(), transfer -> transfer.planned(effect.parents()));
+    void planned(CoordinatorEffect.SetPlannedParents effect) {
+        defer(effect.id(), transfer -> transfer.planned(effect.parents()));
     }
 
-    void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        later(
+    void crossSiteLimited(CoordinatorEffect.SetCrossSiteLimit effect) {
+        defer(
                 effect.id(),
-                transfer -> transfer.tell((core, now) -> core.crossSiteLimited(now, effect.bitsPerSecond())));
+                transfer -> transfer.callCore((core, now) -> core.setCrossSiteLimit(now, effect.bitsPerSecond())));
     }
 
     void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        later(
+        defer(
                 effect.id(),
-                transfer -> transfer.tell((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
+                transfer -> transfer.callCore((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
     }
 
     void end(CoordinatorEffect.End effect) {
@@ -349,10 +352,10 @@ public final class SimTransfers {
                 .map(transfer -> transfer.core().header())
                 .filter(TransferHeader::isOpen)
                 .ifPresent(header -> fetches.ended(header, effect));
-        later(effect.id(), transfer -> transfer.cancel(effect.reason()));
+        defer(effect.id(), transfer -> transfer.cancel(effect.reason()));
     }
 
-    private void later(TransferId id, Consumer<SimTransfer> action) {
+    private void defer(TransferId id, Consumer<SimTransfer> action) {
         SimTransfer transfer = transfers.get(id);
         if (transfer != null) {
             shell.after(0, () -> action.accept(transfer));

@@ -36,9 +36,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         void visit(NodeId peer, int index);
     }
 
-    /** A tree link. The {@code GroupCore} identifies it by {@code number}, and the simulator by {@code link}. */
+    /** A tree link. The {@code GroupCore} identifies it by {@code linkNumber}, and the simulator by {@code link}. */
     private final class TreeLink implements TreeBacklog.Wire {
-        final int number;
+        final int linkNumber;
         final long link;
         final NodeId peer;
         final int index;
@@ -51,8 +51,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
          */
         long unsentBytes;
 
-        TreeLink(int number, long link, NodeId peer) {
-            this.number = number;
+        TreeLink(int linkNumber, long link, NodeId peer) {
+            this.linkNumber = linkNumber;
             this.link = link;
             this.peer = peer;
             this.index = SimNames.index(peer);
@@ -65,7 +65,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
         @Override
         public void write(TransferMessage message) {
-            write(new SimWire.Directory(message), shell.sizes.directory(message));
+            write(new SimWire.Directory(message), shell.sizes.transferMessage(message));
         }
 
         @Override
@@ -91,7 +91,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
      */
     private final long lowWaterBytes;
 
-    private final FromBuilder fromBuilder = new FromBuilder();
+    private final BuilderEffectRunner builderEffects = new BuilderEffectRunner();
     private final TreeMap<NodeId, Long> pendingLinkByPeer = new TreeMap<>();
     /** The tree links. There are few, so each message uses a linear search. */
     private final List<TreeLink> links = new ArrayList<>(4);
@@ -118,16 +118,16 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     // ---- the builder
 
-    void build(Input input) {
+    void runBuilder(Input input) {
         List<Effect> effects = builder.handle(shell.now(), input);
         for (int i = 0; i < effects.size(); i++) {
-            effects.get(i).accept(fromBuilder);
+            effects.get(i).accept(builderEffects);
         }
     }
 
     void tick() {
         if (builder.nextWakeNanos() <= shell.now()) {
-            build(new Input.Tick());
+            runBuilder(new Input.Tick());
         }
     }
 
@@ -140,7 +140,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (input instanceof Input.ContactsChanged changed) {
             node.contactsChanged(changed.oldestFirst());
         }
-        shell.after(0, () -> build(input));
+        shell.after(0, () -> runBuilder(input));
     }
 
     // ---- links
@@ -154,9 +154,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return null;
     }
 
-    private @Nullable TreeLink find(int number) {
+    private @Nullable TreeLink find(int linkNumber) {
         for (int i = 0; i < links.size(); i++) {
-            if (links.get(i).number == number) {
+            if (links.get(i).linkNumber == linkNumber) {
                 return links.get(i);
             }
         }
@@ -164,14 +164,14 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     /** Returns the {@code GroupCore}'s number of an open tree link; 0 for any other link. */
-    int number(long link) {
+    int linkNumber(long link) {
         TreeLink treeLink = find(link);
-        return treeLink == null || !treeLink.open ? 0 : treeLink.number;
+        return treeLink == null || !treeLink.open ? 0 : treeLink.linkNumber;
     }
 
     /** Returns the simulator's id of an open tree link; 0 if there is no such link. */
-    long link(int number) {
-        TreeLink treeLink = find(number);
+    long link(int linkNumber) {
+        TreeLink treeLink = find(linkNumber);
         return treeLink == null || !treeLink.open ? 0 : treeLink.link;
     }
 
@@ -184,7 +184,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
     }
 
-    void requested(long link, SimWire.Hello hello, LinkKind.Tree kind) {
+    void linkRequested(long link, SimWire.Hello hello, LinkKind.Tree kind) {
         NodeId from = hello.from();
         Long older = pendingLinkByPeer.put(from, link);
         if (older != null) {
@@ -198,7 +198,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         TreeLink treeLink = find(link);
         if (treeLink != null) {
             open(treeLink);
-            node.group().linkOpened(shell.now(), treeLink.number);
+            node.group().linkOpened(shell.now(), treeLink.linkNumber);
         }
         return treeLink != null;
     }
@@ -214,7 +214,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private void open(TreeLink treeLink) {
         treeLink.open = true;
         simLinks.opened(treeLink.link, this);
-        revisitChildren();
+        spreadHeartbeats();
     }
 
     /** Handles a closed link, and returns whether it was a tree link. */
@@ -225,18 +225,18 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
         links.remove(treeLink);
         simLinks.closed(link);
-        node.group().linkClosed(shell.now(), treeLink.number, cause, processGone);
+        node.group().linkClosed(shell.now(), treeLink.linkNumber, cause, processGone);
         return true;
     }
 
     @Override
-    public void dial(int number, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
+    public void dial(int linkNumber, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
         if (SimNames.index(to) == node.index() && !to.equals(shell.id)) {
             // The target is this node's own earlier incarnation. On a real node, the handshake would fail.
-            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer has restarted", false));
+            shell.after(0, () -> node.group().linkClosed(shell.now(), linkNumber, "the peer has restarted", false));
             return;
         }
-        TreeLink treeLink = new TreeLink(number, shell.newLink(), to);
+        TreeLink treeLink = new TreeLink(linkNumber, shell.newLinkId(), to);
         links.add(treeLink);
         shell.dial(
                 treeLink.link,
@@ -245,17 +245,18 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void accept(int number, NodeId peer) {
+    public void accept(int linkNumber, NodeId peer) {
         Long link = pendingLinkByPeer.remove(peer);
         if (link == null) {
-            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer is no longer waiting", false));
+            shell.after(
+                    0, () -> node.group().linkClosed(shell.now(), linkNumber, "the peer is no longer waiting", false));
             return;
         }
-        TreeLink treeLink = new TreeLink(number, link, peer);
+        TreeLink treeLink = new TreeLink(linkNumber, link, peer);
         links.add(treeLink);
-        shell.welcome(link);
+        shell.acceptLink(link);
         open(treeLink);
-        shell.after(0, () -> node.group().linkOpened(shell.now(), number));
+        shell.after(0, () -> node.group().linkOpened(shell.now(), linkNumber));
     }
 
     @Override
@@ -267,17 +268,17 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void pace(int number, long keepAliveNanos) {
-        TreeLink treeLink = find(number);
+    public void setKeepAliveInterval(int linkNumber, long keepAliveNanos) {
+        TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
-            simLinks.pace(treeLink.link, keepAliveNanos);
-            revisitChildren();
+            simLinks.setKeepAlive(treeLink.link, keepAliveNanos);
+            spreadHeartbeats();
         }
     }
 
     @Override
-    public void close(int number, String reason) {
-        TreeLink treeLink = find(number);
+    public void close(int linkNumber, String reason) {
+        TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
             treeLink.backlog.flush();
             links.remove(treeLink);
@@ -286,16 +287,16 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void rtt(long link, long nanos) {
+    public void rttChanged(long link, long nanos) {
         TreeLink treeLink = find(link);
         if (treeLink != null) {
-            node.group().rtt(shell.now(), treeLink.number, nanos);
+            node.group().rttMeasured(shell.now(), treeLink.linkNumber, nanos);
         }
-        revisitChildren();
+        spreadHeartbeats();
     }
 
-    private void revisitChildren() {
-        if (node.attachment().stream() != null) {
+    private void spreadHeartbeats() {
+        if (node.attachment().heartbeatStream() != null) {
             beacons.revisitChildren(shell.index);
         }
     }
@@ -304,47 +305,47 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void suspected(long link, boolean suspected) {
         TreeLink treeLink = find(link);
         if (treeLink != null) {
-            node.group().linkSuspected(shell.now(), treeLink.number, suspected);
+            node.group().linkSuspected(shell.now(), treeLink.linkNumber, suspected);
         }
     }
 
     @Override
-    public void dead(long link) {
+    public void timedOut(long link) {
         closed(link, "silent", false);
     }
 
     // ---- messages
 
     @Override
-    public void mail(NodeId to, TreeMessage message) {
+    public void sendMail(NodeId to, TreeMessage message) {
         SimWire.Mail mail = new SimWire.Mail(shell.id, to, message);
-        shell.add(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes()));
+        shell.addEffect(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes()));
     }
 
     @Override
-    public void send(int number, TreeMessage message) {
-        TreeLink treeLink = find(number);
+    public void send(int linkNumber, TreeMessage message) {
+        TreeLink treeLink = find(linkNumber);
         if (treeLink == null) {
             return;
         }
         if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.link)) {
-            beacons.carry(shell.id, treeLink.peer, beacon);
+            beacons.sendToSubtree(shell.id, treeLink.peer, beacon);
         } else {
             simLinks.send(treeLink.link, message, SimWire.FRAME_BYTES + message.wireBytes());
         }
     }
 
     @Override
-    public void send(int number, TransferMessage message) {
-        TreeLink treeLink = find(number);
+    public void send(int linkNumber, TransferMessage message) {
+        TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
             treeLink.backlog.send(message);
         }
     }
 
     @Override
-    public void send(int number, StateMessage message) {
-        TreeLink treeLink = find(number);
+    public void send(int linkNumber, StateMessage message) {
+        TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
             treeLink.backlog.send(message);
         }
@@ -361,14 +362,14 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void questionAsked(StateMessage.Asked question) {
+    public void queryReceived(StateMessage.Asked question) {
         shell.after(
                 0,
                 () -> node.group()
                         .state(
                                 shell.now(),
                                 state -> state.queries()
-                                        .answered(
+                                        .submitOwnResponse(
                                                 shell.now(),
                                                 question.id(),
                                                 Optional.of(question.question()),
@@ -376,7 +377,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
+    public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
         node.values().answered(shell.now(), shell.id, answers, last);
     }
 
@@ -386,7 +387,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void changed(TreeEvent event) {
+    public void treeChanged(TreeEvent event) {
         node.changed(event);
     }
 
@@ -424,16 +425,16 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void planned(CoordinatorEffect.Planned effect) {
+    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
         node.transfers().planned(effect);
     }
 
     /** Ignored, because simulated links do not enforce the rate limit of a transfer. */
     @Override
-    public void limited(CoordinatorEffect.Limited effect) {}
+    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {}
 
     @Override
-    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
         node.transfers().crossSiteLimited(effect);
     }
 
@@ -443,7 +444,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void signed(CoordinatorEffect.Signed effect) {}
+    public void verifySignature(CoordinatorEffect.VerifySignature effect) {}
 
     @Override
     public void end(CoordinatorEffect.End effect) {
@@ -461,13 +462,13 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {
+    public void searchCache(CoordinatorEffect.SearchCache effect) {
         node.transfers().fetches().lookUp(effect.key());
     }
 
     @Override
     public void closePublishers() {
-        shell.after(0, node::leavePublishers);
+        shell.after(0, node::closePublishers);
     }
 
     @Override
@@ -480,20 +481,20 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         // Ignored; tests inspect the results on the nodes that sent the files.
     }
 
-    private final class FromBuilder extends BuilderEffects {
+    private final class BuilderEffectRunner extends BuilderEffects {
         @Override
         public void send(Effect.Send effect) {
-            mail(effect.to(), effect.message());
+            sendMail(effect.to(), effect.message());
         }
 
         @Override
         public void offerCandidates(Effect.OfferCandidates effect) {
-            node.group().candidates(shell.now(), effect.nearestFirst());
+            node.group().setCandidates(shell.now(), effect.nearestFirst());
         }
 
         @Override
-        public void tell(Effect.Tell effect) {
-            changed(effect.event());
+        public void emit(Effect.Emit effect) {
+            treeChanged(effect.event());
         }
     }
 }

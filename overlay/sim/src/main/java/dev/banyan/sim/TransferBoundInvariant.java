@@ -15,6 +15,6 @@ final class TransferBoundInvariant implements SimInvariant {
     @Override
     public Optional<String> violation(SimView view, int changedNode) {
         SimNode node = group.nodeAt(changedNode);
-        return node == null ? Optional.empty() : node.transfers().overBound();
+        return node == null ? Optional.empty() : node.transfers().windowViolation();
     }
 }

@@ -15,7 +15,7 @@ final class TreeShape {
     private TreeShape() {}
 
     /** Describes why the running nodes do not form a single tree; empty if they do. */
-    static Optional<String> notOneTree(SimGroup group) {
+    static Optional<String> treeDefect(SimGroup group) {
         List<SimNode> alive = group.alive();
         NodeId root = null;
         for (SimNode node : alive) {
@@ -41,13 +41,13 @@ final class TreeShape {
         if (root == null) {
             return alive.isEmpty() ? Optional.empty() : Optional.of("there is no root");
         }
-        return cycle(group).map(c -> "cycle " + c);
+        return findCycle(group).map(c -> "cycle " + c);
     }
 
     /**
      * Describes how the root's record of the members' parents differs from their actual parents; empty if it matches.
      */
-    static Optional<String> wrongRoster(SimGroup group) {
+    static Optional<String> rosterDefect(SimGroup group) {
         TreeMap<NodeId, NodeId> parents = new TreeMap<>();
         TreeMap<NodeId, NodeId> known = new TreeMap<>();
         for (SimNode node : group.alive()) {
@@ -61,14 +61,14 @@ final class TreeShape {
     }
 
     /** Returns the nodes of a cycle of parent pointers, if there is one. */
-    static Optional<List<NodeId>> cycle(SimGroup group) {
-        return cycle(group, IntStream.range(0, group.indexBound()).boxed().toList());
+    static Optional<List<NodeId>> findCycle(SimGroup group) {
+        return findCycle(group, IntStream.range(0, group.indexBound()).boxed().toList());
     }
 
     /**
      * Returns the nodes of a cycle of parent pointers that is reachable from one of the start nodes, if there is one.
      */
-    static Optional<List<NodeId>> cycle(SimGroup group, Collection<Integer> starts) {
+    static Optional<List<NodeId>> findCycle(SimGroup group, Collection<Integer> starts) {
         Map<NodeId, Integer> visitedIn = new TreeMap<>();
         int walk = 0;
         for (int start : starts) {

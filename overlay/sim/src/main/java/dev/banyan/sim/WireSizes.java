@@ -11,7 +11,7 @@ import dev.banyan.tree.protocol.NodeId;
  */
 public interface WireSizes {
     /** The size of a control message about file transfers. */
-    int directory(TransferMessage message);
+    int transferMessage(TransferMessage message);
 
     /** The size of a message about the tables that all members replicate. */
     int state(StateMessage message);

@@ -138,7 +138,8 @@ class AcknowledgementCountSimulationTest {
         }
         simulation.runFor(Duration.ofMillis(400));
         SimNode leaver = group.node(node).orElseThrow();
-        assertThat(leaver.live().subscriber(numbers).orElseThrow().takenBytes()).isPositive();
+        assertThat(leaver.live().subscriber(numbers).orElseThrow().deliveredBytes())
+                .isPositive();
         assertThat(counts(stream)).isEmpty();
         group.unsubscribe(node, numbers);
         return stream;

@@ -36,7 +36,7 @@ class AdoptionCycleTest {
                 .as("%s: they adopted each other: %s", SimGroups.rerun(simulation), events)
                 .isTrue();
         long begun = simulation.nowNanos();
-        simulation.runUntil(() -> group.notOneTree().isEmpty(), begun + 5 * SECOND);
+        simulation.runUntil(() -> group.treeDefect().isEmpty(), begun + 5 * SECOND);
         assertThat(simulation.nowNanos() - begun)
                 .as("%s %s", SimGroups.rerun(simulation), events)
                 .isLessThanOrEqualTo(2 * SECOND);
@@ -52,7 +52,7 @@ class AdoptionCycleTest {
         moveUnderTheNext(group, two);
         long until = simulation.nowNanos() + 2 * SECOND;
         while (simulation.nowNanos() < until && simulation.step()) {
-            assertThat(group.notOneTree())
+            assertThat(group.treeDefect())
                     .as("%s: %s", SimGroups.rerun(simulation), events)
                     .isEmpty();
         }

@@ -58,7 +58,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
                 new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
         this.simulation = group.simulation();
         group.useEdgeNodes(IntStream.range(0, hubs).boxed().toList());
-        group.restrict(this);
+        group.setReachability(this);
         group.watchTraffic(this);
     }
 
@@ -69,7 +69,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
     }
 
     BranchOffices labelled() {
-        group.labelSites(index -> Site.labelled(index < hubs ? "hq" : "branch-" + branchOf(index)));
+        group.setSites(index -> Site.labelled(index < hubs ? "hq" : "branch-" + branchOf(index)));
         return this;
     }
 
@@ -90,7 +90,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
     }
 
     @Override
-    public Optional<String> translated(int from, int to) {
+    public Optional<String> natAddress(int from, int to) {
         int address = branchOf(from) / branchesPerAddress;
         return from < hubs || branchOf(from) == branchOf(to)
                 ? Optional.empty()
@@ -98,7 +98,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
     }
 
     @Override
-    public void chunk(NodeId from, NodeId to, int bytes) {
+    public void chunkArrived(NodeId from, NodeId to, int bytes) {
         int source = branchOf(SimNames.index(from));
         int target = branchOf(SimNames.index(to));
         if (source != target && target != HUBS) {
@@ -120,7 +120,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
     }
 
     BranchOffices settled() {
-        await(() -> group.notOneTree().or(this::enteredTwice), Duration.ofMinutes(3));
+        await(() -> group.treeDefect().or(this::enteredTwice), Duration.ofMinutes(3));
         simulation.runFor(Duration.ofSeconds(1));
         return this;
     }

@@ -68,7 +68,7 @@ class CalmNetworkTest {
         SimGroup calm = group(true);
         for (int step = 0; step < 50; step++) {
             calm.simulation().runFor(Duration.ofMillis(100));
-            assertThat(calm.notOneTree()).isEmpty();
+            assertThat(calm.treeDefect()).isEmpty();
         }
     }
 
@@ -115,7 +115,7 @@ class CalmNetworkTest {
         simulation.thaw(1);
         assertThat(simulation.isCalm()).isTrue();
         simulation.runFor(Duration.ofSeconds(10));
-        assertThat(group.notOneTree()).isEmpty();
+        assertThat(group.treeDefect()).isEmpty();
     }
 
     @Test
@@ -129,7 +129,7 @@ class CalmNetworkTest {
                 .orElseThrow();
         group.crash(inner);
         group.simulation().runFor(Duration.ofSeconds(5));
-        assertThat(group.notOneTree()).isEmpty();
+        assertThat(group.treeDefect()).isEmpty();
     }
 
     @Test
@@ -138,7 +138,8 @@ class CalmNetworkTest {
         calm.simulation().runFor(Duration.ofSeconds(10));
         assertThat(calm.alive())
                 .filteredOn(node -> node.attachment().parent().isPresent())
-                .allSatisfy(node -> assertThat(node.attachment().stream()).isNotNull());
+                .allSatisfy(
+                        node -> assertThat(node.attachment().heartbeatStream()).isNotNull());
     }
 
     @Test
@@ -157,7 +158,7 @@ class CalmNetworkTest {
         SimGroup group = group(true);
         group.crash(0);
         group.simulation().runFor(Duration.ofSeconds(15));
-        assertThat(group.notOneTree()).isEmpty();
+        assertThat(group.treeDefect()).isEmpty();
         assertThat(group.alive())
                 .allSatisfy(node -> assertThat(node.attachment().isAttached()).isTrue());
     }
@@ -174,12 +175,12 @@ class CalmNetworkTest {
         int parent = SimNames.index(inner.attachment().parent().orElseThrow());
         group.simulation().cutLink(SimNames.index(inner.id()), parent);
         group.simulation().runFor(Duration.ofMillis(1));
-        assertThat(inner.attachment().stream()).isNull();
+        assertThat(inner.attachment().heartbeatStream()).isNull();
         assertThat(inner.attachment().children().stream()
                         .flatMap(child -> group.node(child).stream())
-                        .map(child -> child.attachment().stream()))
+                        .map(child -> child.attachment().heartbeatStream()))
                 .containsOnlyNulls();
         group.simulation().runFor(Duration.ofSeconds(5));
-        assertThat(group.notOneTree()).isEmpty();
+        assertThat(group.treeDefect()).isEmpty();
     }
 }

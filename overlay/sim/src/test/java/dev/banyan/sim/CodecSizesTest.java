@@ -47,7 +47,7 @@ class CodecSizesTest {
     @Test
     void messagesOfTheDirectoryAreAsLongAsTheirCodecWritesThem() {
         TransferMessage message = new TransferMessage.Limit(new TransferId("lima", 5, 1), new TransferLimit(2, 40_000));
-        assertThat(sizes.directory(message))
+        assertThat(sizes.transferMessage(message))
                 .isEqualTo(TransferSchema.codec(ANY_LENGTH).encode(message).length);
     }
 

@@ -76,7 +76,9 @@ class DeliveryGuaranteeSimulationTest {
         long deadline = simulation.nowNanos() + 200 * SECOND;
         do {
             for (SimNode node : group.alive()) {
-                node.live().subscribers().forEach(reader -> group.pace(node.index(), reader.number, Long.MAX_VALUE));
+                node.live()
+                        .subscribers()
+                        .forEach(reader -> group.setConsumeRate(node.index(), reader.number, Long.MAX_VALUE));
             }
             simulation.runFor(Duration.ofSeconds(2));
         } while (!faults().isEmpty() && simulation.nowNanos() < deadline);
@@ -141,7 +143,7 @@ class DeliveryGuaranteeSimulationTest {
     private void hang(int node) {
         group.node(node).orElseThrow().live().subscribers().stream()
                 .findFirst()
-                .ifPresent(reader -> group.pace(node, reader.number, 0));
+                .ifPresent(reader -> group.setConsumeRate(node, reader.number, 0));
     }
 
     private void restart(int node) {
@@ -168,10 +170,10 @@ class DeliveryGuaranteeSimulationTest {
             return;
         }
         long nanos = simulation.nowNanos();
-        long number = group.published(stream) + 1;
+        long number = group.publishedCount(stream) + 1;
         group.publish(stream, 1, random.nextBoolean() ? 60_000 : 100, true);
         simulation.runFor(Duration.ofMillis(1));
-        if (group.published(stream) == number) {
+        if (group.publishedCount(stream) == number) {
             messages.add(new Message(stream, number, nanos, SimGroups.publisher(group, stream)));
         }
     }
@@ -181,14 +183,15 @@ class DeliveryGuaranteeSimulationTest {
         for (SimNode node : group.alive()) {
             for (SimSubscriber reader : node.live().subscribers()) {
                 String who = node.id() + " subscription " + reader.number + ": ";
-                if (lossless && (reader.interruptedNanos() >= 0 || reader.wasCut())) {
+                if (lossless && (reader.interruptedNanos() >= 0 || reader.wasTerminated())) {
                     faults.add(who + "needless interruption");
                 }
-                if (reader.readySinceNanos() < 0 && !reader.wasCut()) {
+                if (reader.readySinceNanos() < 0 && !reader.wasTerminated()) {
                     faults.add(who + "never ready");
                 }
                 for (Message message : messages) {
-                    if (!reader.wasCut() && reader.covers(message.stream().topic())) {
+                    if (!reader.wasTerminated()
+                            && reader.covers(message.stream().topic())) {
                         fault(reader, message)
                                 .ifPresent(fault ->
                                         faults.add(who + fault + " " + message.stream() + ":" + message.number()));
@@ -209,8 +212,8 @@ class DeliveryGuaranteeSimulationTest {
 
     private Optional<String> fault(SimSubscriber reader, Message message) {
         long number = message.number();
-        SimSubscriber.Reading reading = reader.readings().get(message.stream());
-        boolean covered = reading != null && reading.first() <= number && number <= reading.last();
+        SimSubscriber.StreamProgress reading = reader.progressByStream().get(message.stream());
+        boolean covered = reading != null && reading.firstNumber() <= number && number <= reading.lastNumber();
         if (message.nanos() <= reader.readySinceNanos()) {
             // A paused node prolongs the time for which a message is in transit.
             boolean old = message.nanos() < latestSince.getOrDefault(reader.number, 0L) - 10 * SECOND;

@@ -71,15 +71,15 @@ class DeliveryScenarioTest {
     }
 
     private static long missed(SimSubscriber subscriber) {
-        return subscriber.readings().values().stream()
+        return subscriber.progressByStream().values().stream()
                 .flatMap(reading -> reading.gaps().stream())
                 .mapToLong(gap -> gap.to() - gap.from() + 1)
                 .sum();
     }
 
     private static long received(SimSubscriber subscriber) {
-        return subscriber.readings().values().stream()
-                        .mapToLong(reading -> reading.last() - reading.first() + 1)
+        return subscriber.progressByStream().values().stream()
+                        .mapToLong(reading -> reading.lastNumber() - reading.firstNumber() + 1)
                         .sum()
                 - missed(subscriber);
     }
@@ -191,7 +191,7 @@ class DeliveryScenarioTest {
         start("stream-limit = 32, memory = 1 MiB");
         SimSubscriber hung = subscribe(2, TOPIC, StartAt.LATEST, policy);
         SimSubscriber other = subscribe(2, "alerts", StartAt.LATEST, SlowPolicy.BLOCK);
-        group.pace(2, hung.number, 0);
+        group.setConsumeRate(2, hung.number, 0);
         List<StreamId> streams =
                 IntStream.range(0, 200).mapToObj(i -> once(1, TOPIC)).toList();
         once(1, "alerts");
@@ -199,10 +199,10 @@ class DeliveryScenarioTest {
         run(1);
         assertUnbroken(other, 2);
 
-        group.pace(2, hung.number, Long.MAX_VALUE);
+        group.setConsumeRate(2, hung.number, Long.MAX_VALUE);
         run(30);
 
-        assertThat(hung.wasCut()).isEqualTo(policy == SlowPolicy.DISCONNECT);
+        assertThat(hung.wasTerminated()).isEqualTo(policy == SlowPolicy.DISCONNECT);
         if (policy == SlowPolicy.BLOCK) {
             assertUnbroken(
                     hung,
@@ -213,7 +213,8 @@ class DeliveryScenarioTest {
         } else if (policy == SlowPolicy.DEMOTE) {
             assertThat(missed(hung)).isPositive().isEqualTo(200 - received(hung));
             assertThat(streams)
-                    .filteredOn(stream -> !hung.readings().get(stream).gaps().isEmpty())
+                    .filteredOn(stream ->
+                            !hung.progressByStream().get(stream).gaps().isEmpty())
                     .allMatch(stream ->
                             SimGroups.publisher(group, stream).receipts().get(0).members() == 0);
         }
@@ -320,11 +321,11 @@ class DeliveryScenarioTest {
         start("");
         SimSubscriber stopped = subscribe(2, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
         SimSubscriber other = subscribe(0);
-        group.pace(2, stopped.number, 0);
+        group.setConsumeRate(2, stopped.number, 0);
         open(1, 600, 100_000);
         run(30);
         assertUnbroken(other, 600);
-        group.pace(2, stopped.number, Long.MAX_VALUE);
+        group.setConsumeRate(2, stopped.number, Long.MAX_VALUE);
         run(5);
 
         assertThat(missed(stopped)).isPositive().isEqualTo(600 - received(stopped));

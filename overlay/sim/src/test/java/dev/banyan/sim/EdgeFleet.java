@@ -143,7 +143,7 @@ final class EdgeFleet implements SimValues {
     }
 
     Optional<String> unsettled() {
-        return group.notOneTree().or(this::wrongList);
+        return group.treeDefect().or(this::wrongList);
     }
 
     Optional<String> wrongList() {

@@ -54,7 +54,7 @@ class ExchangeSimulationTest {
     void whoGivesUpItsPlaceHasAnotherBefore(long seed) {
         SimGroup group = joining(seed);
         group.simulation().runUntil(120 * SECOND);
-        assertThat(group.notOneTree()).as(SimGroups.rerun(group.simulation())).isEmpty();
+        assertThat(group.treeDefect()).as(SimGroups.rerun(group.simulation())).isEmpty();
         assertThat(vacated).as(SimGroups.rerun(group.simulation())).isNotEmpty().allMatch(v -> v.detachedNanos() == 0);
     }
 
@@ -81,8 +81,8 @@ class ExchangeSimulationTest {
             }
         }
         assertThat(deaths).as(SimGroups.rerun(simulation)).isPositive();
-        simulation.runUntil(() -> group.notOneTree().isEmpty(), simulation.nowNanos() + 15 * SECOND);
-        assertThat(group.notOneTree()).as(SimGroups.rerun(simulation)).isEmpty();
+        simulation.runUntil(() -> group.treeDefect().isEmpty(), simulation.nowNanos() + 15 * SECOND);
+        assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
     }
 
     private static NodeId victim(SimGroup group, Vacated last, int turn) {

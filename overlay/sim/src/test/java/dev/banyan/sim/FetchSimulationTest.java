@@ -38,7 +38,7 @@ class FetchSimulationTest {
 
     private static SimGroup grown(long seed, Duration keep) {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 1 + (int) (seed % 4), keep), MEMBERS, UPLINK);
-        group.origin().serve(BYTES, CHUNK, 1_000_000);
+        group.origin().configure(BYTES, CHUNK, 1_000_000);
         return group;
     }
 
@@ -47,7 +47,7 @@ class FetchSimulationTest {
         // Ten idle minutes take ten times as long to simulate as the rest.
         Duration keep = seed % 10 == 1 ? KEEP : Duration.ofSeconds(10);
         SimGroup group = grown(seed, keep);
-        group.want(keeper, KEY);
+        group.requestContent(keeper, KEY);
         getIt(group, List.of(keeper), Duration.ofSeconds(10));
         group.simulation().runFor(keep.plusMinutes(1));
         return group;
@@ -56,7 +56,7 @@ class FetchSimulationTest {
     private static boolean haveAll(SimGroup group, List<Integer> clients) {
         return clients.stream()
                 .flatMap(client -> group.node(client).stream())
-                .allMatch(node -> node.transfers().fetches().hasServed(KEY));
+                .allMatch(node -> node.transfers().fetches().isCached(KEY));
     }
 
     private static void getIt(SimGroup group, List<Integer> clients, Duration within) {
@@ -78,7 +78,7 @@ class FetchSimulationTest {
             int client = random.nextInt(MEMBERS);
             clients.add(client);
             group.simulation().runFor(Duration.ofMillis((long) random.nextInt(5) * random.nextInt(100)));
-            group.want(client, KEY);
+            group.requestContent(client, KEY);
         }
         getIt(group, clients, Duration.ofSeconds(20));
         assertThat(group.origin().sentBytes())
@@ -90,9 +90,9 @@ class FetchSimulationTest {
     @MethodSource("seeds")
     void allHaveShortContentSoonAfterTheyAsk(long seed) {
         SimGroup group = grown(seed);
-        group.origin().serve(CHUNK, CHUNK, UPLINK);
+        group.origin().configure(CHUNK, CHUNK, UPLINK);
         List<Integer> clients = all();
-        clients.forEach(client -> group.want(client, KEY));
+        clients.forEach(client -> group.requestContent(client, KEY));
         getIt(group, clients, Duration.ofSeconds(2));
     }
 
@@ -131,7 +131,7 @@ class FetchSimulationTest {
     @MethodSource("seeds")
     void theClientsOfPreloadedContentGetItWhereItsFetcherDies(long seed) {
         SimGroup group = grown(seed);
-        group.origin().serve(BYTES, CHUNK, 300_000);
+        group.origin().configure(BYTES, CHUNK, 300_000);
         SplittableRandom random = new SplittableRandom(seed);
         int fetcher = random.nextInt(MEMBERS);
         group.preload(fetcher, KEY);
@@ -139,7 +139,7 @@ class FetchSimulationTest {
                 .filter(client -> client != fetcher && random.nextInt(3) == 0)
                 .toList();
         group.simulation().runFor(Duration.ofMillis(500 + random.nextInt(2000)));
-        clients.forEach(client -> group.want(client, KEY));
+        clients.forEach(client -> group.requestContent(client, KEY));
         group.simulation().runFor(Duration.ofMillis(random.nextInt(2000)));
         group.crash(fetcher);
         getIt(group, clients, Duration.ofSeconds(30));
@@ -148,8 +148,8 @@ class FetchSimulationTest {
 
     /** Somebody fetches for all, and has had time for a part of it. */
     private static void fetchSlowly(SimGroup group, SplittableRandom random) {
-        group.origin().serve(BYTES, CHUNK, 300_000);
-        all().forEach(client -> group.want(client, KEY));
+        group.origin().configure(BYTES, CHUNK, 300_000);
+        all().forEach(client -> group.requestContent(client, KEY));
         group.simulation().runFor(Duration.ofMillis(1000 + random.nextInt(4000)));
     }
 
@@ -183,7 +183,7 @@ class FetchSimulationTest {
                 .isTrue();
         getIt(group, all(), Duration.ofSeconds(30));
         assertFetched(group, 1.25);
-        assertThat(group.origin().servedTwiceBytes()).isZero();
+        assertThat(group.origin().duplicateBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class FetchSimulationTest {
         group.origin().silence(fetcher(group).id());
         getIt(group, all(), Duration.ofSeconds(30));
         assertFetched(group, 1.25);
-        assertThat(group.origin().servedTwiceBytes()).isZero();
+        assertThat(group.origin().duplicateBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -202,20 +202,20 @@ class FetchSimulationTest {
     void membersThatAreCutOffForSecondsDoNotFetchItAgain(long seed) {
         SimGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
-        group.origin().serve(BYTES, CHUNK, 100_000);
+        group.origin().configure(BYTES, CHUNK, 100_000);
         int first = 1 + random.nextInt(MEMBERS - 4);
         List<Integer> few = all().subList(first, first + 1 + random.nextInt(4));
         List<Integer> most =
                 all().stream().filter(member -> !few.contains(member)).toList();
         group.simulation().partition(few, most);
-        all().forEach(client -> group.want(client, KEY));
+        all().forEach(client -> group.requestContent(client, KEY));
 
         assertOneFetchOutlastsShortPartition(group);
     }
 
     private static SimGroup establishedGroup(long seed, int members) {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 2, KEEP), members, UPLINK);
-        group.origin().serve(CHUNK, CHUNK, UPLINK);
+        group.origin().configure(CHUNK, CHUNK, UPLINK);
         group.simulation().runFor(Duration.ofSeconds(15));
         return group;
     }
@@ -225,8 +225,8 @@ class FetchSimulationTest {
     void twoMembersThatAreSeparatedForSecondsFetchItOnce(long seed) {
         SimGroup group = establishedGroup(seed, 2);
         group.simulation().partition(List.of(0), List.of(1));
-        group.want(0, KEY);
-        group.want(1, KEY);
+        group.requestContent(0, KEY);
+        group.requestContent(1, KEY);
         group.simulation().runFor(Duration.ofSeconds(6));
         group.simulation().healAll();
 
@@ -239,9 +239,9 @@ class FetchSimulationTest {
     void aRootThatIsCutOffForSecondsLeavesTheDownloadToTheMajority(long seed) {
         SimGroup group = establishedGroup(seed, 3);
         group.simulation().partition(List.of(0), List.of(1, 2));
-        group.want(1, KEY);
+        group.requestContent(1, KEY);
         group.simulation().runFor(Duration.ofSeconds(5));
-        group.want(0, KEY);
+        group.requestContent(0, KEY);
         group.simulation().runFor(Duration.ofSeconds(2));
         group.simulation().healAll();
 
@@ -255,8 +255,8 @@ class FetchSimulationTest {
         SimGroup group = establishedGroup(seed, 2);
         group.simulation().partition(List.of(0), List.of(1));
         group.simulation().runFor(Duration.ofSeconds(4));
-        group.want(0, KEY);
-        group.want(1, KEY);
+        group.requestContent(0, KEY);
+        group.requestContent(1, KEY);
 
         getIt(group, List.of(0, 1), Duration.ofSeconds(11));
     }
@@ -271,7 +271,7 @@ class FetchSimulationTest {
             // Unlike SimGroup.leave, this keeps the member in the cluster's list.
             group.simulation().command(stopped, new Input.LeaveRequested());
         }
-        group.want(1 - stopped, KEY);
+        group.requestContent(1 - stopped, KEY);
 
         getIt(group, List.of(1 - stopped), Duration.ofSeconds(3));
     }
@@ -281,10 +281,10 @@ class FetchSimulationTest {
     void aFetcherThatIsCutOffForSecondsGoesOn(long seed) {
         SimGroup group = grown(seed);
         int fetcher = 1 + new SplittableRandom(seed).nextInt(MEMBERS - 1);
-        group.origin().serve(BYTES, CHUNK, 100_000);
-        group.want(fetcher, KEY);
+        group.origin().configure(BYTES, CHUNK, 100_000);
+        group.requestContent(fetcher, KEY);
         group.simulation().runFor(Duration.ofSeconds(1));
-        all().forEach(client -> group.want(client, KEY));
+        all().forEach(client -> group.requestContent(client, KEY));
         group.simulation().runFor(Duration.ofSeconds(1));
         group.simulation()
                 .partition(
@@ -300,7 +300,7 @@ class FetchSimulationTest {
         SimGroup group = grown(seed);
         int few = 1 + new SplittableRandom(seed).nextInt(MEMBERS / 2);
         group.simulation().partition(all().subList(0, MEMBERS - few), all().subList(MEMBERS - few, MEMBERS));
-        all().forEach(client -> group.want(client, KEY));
+        all().forEach(client -> group.requestContent(client, KEY));
 
         getIt(group, all(), Duration.ofSeconds(30));
         assertFetched(group, 2);
@@ -310,12 +310,12 @@ class FetchSimulationTest {
     @MethodSource("seeds")
     void aThousandMembersThatAskWhenTheRootIsGoneDoNotTurnToTheServerTogether(long seed) {
         SimGroup group = grown(seed);
-        group.origin().serve(BYTES, CHUNK, 1_000_000);
+        group.origin().configure(BYTES, CHUNK, 1_000_000);
         group.crash(0);
         SplittableRandom random = new SplittableRandom(seed);
         all().forEach(client -> {
             group.simulation().runFor(Duration.ofMillis(random.nextInt(60)));
-            group.node(client).ifPresent(node -> group.want(client, KEY));
+            group.node(client).ifPresent(node -> group.requestContent(client, KEY));
         });
         getIt(group, all(), Duration.ofSeconds(30));
         assertFetched(group, 2);
@@ -328,8 +328,8 @@ class FetchSimulationTest {
         int first = random.nextInt(MEMBERS);
         SimGroup group = keptBy(first, seed);
         int second = (first + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS;
-        group.origin().serve(BYTES, CHUNK, 200_000);
-        group.want(second, KEY);
+        group.origin().configure(BYTES, CHUNK, 200_000);
+        group.requestContent(second, KEY);
         getIt(group, List.of(second), Duration.ofSeconds(10));
         assertFetched(group, 1);
         assertFetchCount(group, 1);
@@ -344,16 +344,16 @@ class FetchSimulationTest {
     @Test
     void contentIsNotDownloadedAgainAfterNewerOffersHaveDisplacedIt() {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(1, 2, KEEP), 4, UPLINK);
-        group.origin().serve(CHUNK, CHUNK, UPLINK);
-        group.want(1, KEY);
+        group.origin().configure(CHUNK, CHUNK, UPLINK);
+        group.requestContent(1, KEY);
         getIt(group, List.of(1), Duration.ofSeconds(10));
         int newer = 140;
         for (int i = 0; i < newer; i++) {
-            group.want(1, KEY + i);
+            group.requestContent(1, KEY + i);
             group.simulation().runFor(Duration.ofMillis(100));
         }
         group.simulation().runFor(Duration.ofSeconds(2));
-        group.want(2, KEY);
+        group.requestContent(2, KEY);
         getIt(group, List.of(2), Duration.ofSeconds(10));
         assertFetchCount(group, 1 + newer);
     }
@@ -363,12 +363,12 @@ class FetchSimulationTest {
     void cachedContentIsNotDownloadedAgainAfterItsSourceHasDied(long seed) {
         SimGroup group = grown(seed);
         for (int client : List.of(MEMBERS - 1, 1)) {
-            group.want(client, KEY);
+            group.requestContent(client, KEY);
             getIt(group, List.of(client), Duration.ofSeconds(10));
         }
         group.crash(MEMBERS - 1);
         group.simulation().runFor(Duration.ofSeconds(20));
-        group.want(2, KEY);
+        group.requestContent(2, KEY);
         getIt(group, List.of(2), Duration.ofSeconds(30));
         assertFetchCount(group, 1);
     }

@@ -119,7 +119,7 @@ class FileScenarioTest {
                     .allMatch(node -> node.transfers()
                             .transfer(id)
                             .orElseThrow()
-                            .linkedTo()
+                            .linkedPeers()
                             .isEmpty());
         }
     }
@@ -135,7 +135,7 @@ class FileScenarioTest {
         List<NodeId> linked = new ArrayList<>();
         receivers(group)
                 .forEach(node -> linked.addAll(
-                        node.transfers().transfer(id).orElseThrow().linkedTo()));
+                        node.transfers().transfer(id).orElseThrow().linkedPeers()));
         assertThat(linked).as(SimGroups.rerun(group.simulation())).isEmpty();
     }
 
@@ -179,7 +179,7 @@ class FileScenarioTest {
     @MethodSource("seeds")
     void mostOfWhatAnEarlierTransferLeftIsNotSentAgainWhereItIsReadMoreSlowlyThanTheFileIsSent(long seed) {
         SimGroup group = grown(seed);
-        receivers(group).forEach(node -> node.transfers().disk().compareAt(UPLINK / 8 / 4));
+        receivers(group).forEach(node -> node.transfers().disk().setCompareRate(UPLINK / 8 / 4));
         assertThat(savedShare(group, seed))
                 .as(SimGroups.rerun(group.simulation()))
                 .isGreaterThan(0.7);
@@ -192,7 +192,7 @@ class FileScenarioTest {
         long plainNanos = nanosToAll(plain, seed);
         SimGroup group = grown(seed);
         leaveCopies(group, seed);
-        receivers(group).get(0).transfers().disk().compareAt(1);
+        receivers(group).get(0).transfers().disk().setCompareRate(1);
         assertThat(nanosToAll(group, seed))
                 .as(SimGroups.rerun(group.simulation()))
                 .isLessThanOrEqualTo(2 * plainNanos + COMPARE_PATIENCE);
@@ -226,7 +226,7 @@ class FileScenarioTest {
         for (SimNode node : receivers(group)) {
             BitSet chunks = mostOfTheFile(random);
             left += (long) chunks.cardinality() * CHUNK;
-            node.transfers().disk().leave(new SimDisk.Leftover(chunks, false));
+            node.transfers().disk().setLeftover(new SimDisk.Leftover(chunks, false));
         }
         return left;
     }
@@ -251,7 +251,8 @@ class FileScenarioTest {
     @MethodSource("seeds")
     void aMemberThatHasTheWholeFileIsSentNothingOfIt(long seed) {
         SimGroup group = grown(seed);
-        receivers(group).forEach(node -> node.transfers().disk().leave(new SimDisk.Leftover(allOfTheFile(), true)));
+        receivers(group)
+                .forEach(node -> node.transfers().disk().setLeftover(new SimDisk.Leftover(allOfTheFile(), true)));
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());
@@ -271,7 +272,7 @@ class FileScenarioTest {
         for (int change = 0; change < 10; change++) {
             unchanged.clear(random.nextInt(CHUNKS));
         }
-        receivers(group).forEach(node -> node.transfers().disk().leaveFormer(unchanged));
+        receivers(group).forEach(node -> node.transfers().disk().setEarlierVersion(unchanged));
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());
@@ -292,20 +293,20 @@ class FileScenarioTest {
         for (SimNode node : receivers(group)) {
             BitSet all = allOfTheFile();
             switch (random.nextInt(5)) {
-                case 0 -> node.transfers().disk().leave(new SimDisk.Leftover(all, true));
+                case 0 -> node.transfers().disk().setLeftover(new SimDisk.Leftover(all, true));
                 case 1 -> {
                     all.clear(random.nextInt(CHUNKS)); // another file of that name and size
-                    node.transfers().disk().leave(new SimDisk.Leftover(all, true));
+                    node.transfers().disk().setLeftover(new SimDisk.Leftover(all, true));
                 }
-                case 2 -> node.transfers().disk().leave(new SimDisk.Leftover(mostOfTheFile(random), false));
-                case 3 -> node.transfers().disk().leaveFormer(mostOfTheFile(random));
+                case 2 -> node.transfers().disk().setLeftover(new SimDisk.Leftover(mostOfTheFile(random), false));
+                case 3 -> node.transfers().disk().setEarlierVersion(mostOfTheFile(random));
                 default -> {}
             }
         }
         int full = 1 + random.nextInt(MEMBERS - 1);
         SimNode unlucky = group.node(full).orElseThrow();
-        unlucky.transfers().disk().leave(new SimDisk.Leftover(new BitSet(), false));
-        unlucky.transfers().disk().limit(20L * CHUNK);
+        unlucky.transfers().disk().setLeftover(new SimDisk.Leftover(new BitSet(), false));
+        unlucky.transfers().disk().setFreeBytes(20L * CHUNK);
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         faults(group, random, 6);
         group.simulation().runFor(Duration.ofSeconds(3));
@@ -321,7 +322,7 @@ class FileScenarioTest {
         double share = new double[] {0.01, 0.1, 0.2}[random.nextInt(3)];
         receivers(group).stream()
                 .filter(node -> random.nextInt(3) == 0)
-                .forEach(node -> node.transfers().disk().corruptSent(share));
+                .forEach(node -> node.transfers().disk().setCorruptChance(share));
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());

@@ -36,22 +36,22 @@ class HandoverSimulationTest {
         others = IntStream.range(0, members).filter(i -> i != first).boxed().toList();
         group = SimGroups.grownOnUplinks(
                 SimGroups.keeping(seed, 1 + (int) (seed % 4), Duration.ofMinutes(10)), members, uplink);
-        group.origin().serve(BYTES, CHUNK, originRate / 8);
+        group.origin().configure(BYTES, CHUNK, originRate / 8);
     }
 
     private void slowDown(int member, long uplink, long downlink) {
-        group.simulation().limitAccess(member, uplink, downlink);
+        group.simulation().limitBandwidth(member, uplink, downlink);
         group.origin().slowDown(group.node(member).orElseThrow().id(), downlink / 8);
     }
 
     private void request() {
-        group.want(first, KEY);
+        group.requestContent(first, KEY);
         group.simulation().runFor(Duration.ofSeconds(1));
-        others.forEach(member -> group.want(member, KEY));
+        others.forEach(member -> group.requestContent(member, KEY));
     }
 
     private boolean has(int member) {
-        return group.node(member).orElseThrow().transfers().fetches().hasServed(KEY);
+        return group.node(member).orElseThrow().transfers().fetches().isCached(KEY);
     }
 
     private void assertServed(List<Integer> members, int seconds) {
@@ -143,7 +143,7 @@ class HandoverSimulationTest {
         slowDown(first, SLOW, FAST);
         group.preload(first, KEY);
         group.simulation().runFor(Duration.ofSeconds(1));
-        group.want(others.get(0), KEY);
+        group.requestContent(others.get(0), KEY);
 
         assertServed(others, 200);
         assertOrigin(1, 1);

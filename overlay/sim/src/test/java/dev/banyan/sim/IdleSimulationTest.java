@@ -97,10 +97,10 @@ class IdleSimulationTest {
                         .map(node -> node.live()
                                 .subscriber(1)
                                 .orElseThrow()
-                                .readings()
+                                .progressByStream()
                                 .get(stream))
                         .allMatch(reading -> reading != null
-                                && reading.last() == 1
+                                && reading.lastNumber() == 1
                                 && reading.gaps().isEmpty()));
         within(group, Duration.ofSeconds(5), () -> isActive(group));
     }
@@ -128,7 +128,7 @@ class IdleSimulationTest {
 
         group.crash(index(relay(group)));
 
-        within(group, Duration.ofMillis(50), () -> group.notOneTree().isEmpty() && isActive(group));
+        within(group, Duration.ofMillis(50), () -> group.treeDefect().isEmpty() && isActive(group));
     }
 
     @Test
@@ -209,7 +209,7 @@ class IdleSimulationTest {
     void aMeteredLinkNeverWakesAndFindsAFrozenParentWithinThirtySeconds(boolean inbound) {
         OutboundGroup members = new OutboundGroup(1, 3, 0, IdleSimulationTest.class).formTree();
         SimGroup group = members.group;
-        group.meter(index -> index == 3);
+        group.setMetered(index -> index == 3);
         NodeId metered = inbound ? group.join(3, 0) : group.joinOutbound(3);
         members.awaitOneTree(Duration.ofSeconds(5));
         group.subscribe(3, 1, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
@@ -262,6 +262,6 @@ class IdleSimulationTest {
         within(
                 group,
                 Duration.ofSeconds(1),
-                () -> group.node(0).isEmpty() && group.notOneTree().isEmpty());
+                () -> group.node(0).isEmpty() && group.treeDefect().isEmpty());
     }
 }

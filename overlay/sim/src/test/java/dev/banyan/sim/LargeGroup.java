@@ -147,7 +147,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         timed("begin", () -> core.contacts(now, List.of(SELF)));
         for (int i = 0; i < CHILDREN; i++) {
             Member child = member(i);
-            core.mail(
+            core.mailReceived(
                     now,
                     child.id(),
                     new AttachMessage.AttachRequest(
@@ -244,7 +244,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     private void hear(String what, TreeMessage message) {
-        timed(what, () -> core.mail(now, older.id(), message));
+        timed(what, () -> core.mailReceived(now, older.id(), message));
     }
 
     private static Coordinate origin() {
@@ -256,7 +256,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     @Override
-    public void mail(NodeId to, TreeMessage message) {
+    public void sendMail(NodeId to, TreeMessage message) {
         mail.put(to, message);
     }
 
@@ -306,16 +306,16 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void valueRefused(Entry entry) {}
 
     @Override
-    public void questionAsked(StateMessage.Asked question) {}
+    public void queryReceived(StateMessage.Asked question) {}
 
     @Override
-    public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {}
+    public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {}
 
     @Override
     public void close(int link, String reason) {}
 
     @Override
-    public void changed(TreeEvent event) {
+    public void treeChanged(TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
             isRoot = changed.root().equals(SELF);
         }
@@ -342,19 +342,19 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     @Override
-    public void planned(CoordinatorEffect.Planned effect) {}
+    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {}
 
     @Override
-    public void limited(CoordinatorEffect.Limited effect) {}
+    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {}
 
     @Override
-    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {}
+    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {}
 
     @Override
     public void slotGranted(CoordinatorEffect.SlotGranted effect) {}
 
     @Override
-    public void signed(CoordinatorEffect.Signed effect) {}
+    public void verifySignature(CoordinatorEffect.VerifySignature effect) {}
 
     @Override
     public void end(CoordinatorEffect.End effect) {}
@@ -368,7 +368,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {}
 
     @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {}
+    public void searchCache(CoordinatorEffect.SearchCache effect) {}
 
     @Override
     public void nameTaken(String reason) {
@@ -376,7 +376,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     @Override
-    public void pace(int link, long keepAliveNanos) {}
+    public void setKeepAliveInterval(int link, long keepAliveNanos) {}
 
     @Override
     public void closePublishers() {}

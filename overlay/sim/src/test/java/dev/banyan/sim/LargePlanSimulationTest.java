@@ -40,14 +40,14 @@ class LargePlanSimulationTest {
         CodecSizes sizes = new CodecSizes();
         sited.group.watchTraffic(new SimTraffic() {
             @Override
-            public void chunk(NodeId from, NodeId to, int bytes) {
-                sited.sites.chunk(from, to, bytes);
+            public void chunkArrived(NodeId from, NodeId to, int bytes) {
+                sited.sites.chunkArrived(from, to, bytes);
             }
 
             @Override
             public void message(NodeId to, TransferMessage message) {
                 if (message instanceof PlanPiece) {
-                    planBytes.merge(to, sizes.directory(message), Integer::sum);
+                    planBytes.merge(to, sizes.transferMessage(message), Integer::sum);
                 } else if (message instanceof TransferMessage.Progress && SimNames.index(to) == 5) {
                     sums.add(message);
                 }

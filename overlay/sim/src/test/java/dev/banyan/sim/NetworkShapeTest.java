@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class NetworkShapeTest {
     @Test
     void theBoundCountsTheSourceAllUplinksAndOnlyAwaitedDownlinks() {
-        assertThat(NetworkShape.named().stream()
-                        .mapToDouble(NetworkShape::boundSeconds)
+        assertThat(NetworkShape.predefined().stream()
+                        .mapToDouble(NetworkShape::lowerBoundSeconds)
                         .toArray())
                 .containsExactly(new double[] {12, 16, 12, 12, 9.6}, within(1e-3));
     }
@@ -32,8 +32,8 @@ class NetworkShapeTest {
     void randomNetworksStayInTheirRanges() {
         for (int seed = 0; seed < 30; seed++) {
             NetworkShape shape = NetworkShape.random(seed, 2 + seed);
-            assertThat(shape.boundSeconds()).isBetween(20.0, 20.01);
-            assertThat(NetworkShape.randomChanging(seed, 2 + seed).boundSeconds())
+            assertThat(shape.lowerBoundSeconds()).isBetween(20.0, 20.01);
+            assertThat(NetworkShape.randomChanging(seed, 2 + seed).lowerBoundSeconds())
                     .isBetween(20.0, 20.01);
             assertThat(shape.awaited()).hasSize(1 + seed).allSatisfy(host -> {
                 Rates rates = shape.hosts().get(host).rates();
@@ -63,6 +63,6 @@ class NetworkShapeTest {
 
     private static double boundOfEqualLinks(RateChange... changes) {
         NetworkShape equal = NetworkShape.equal();
-        return new NetworkShape("changed", equal.hosts(), 0, List.of(changes), equal.fileBytes()).boundSeconds();
+        return new NetworkShape("changed", equal.hosts(), 0, List.of(changes), equal.fileBytes()).lowerBoundSeconds();
     }
 }

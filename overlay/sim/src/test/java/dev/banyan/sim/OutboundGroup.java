@@ -99,8 +99,8 @@ final class OutboundGroup {
     }
 
     void awaitOneTree(Duration atMost) {
-        run(() -> group.notOneTree().isEmpty(), atMost);
-        assertThat(group.notOneTree()).as(rerun()).isEmpty();
+        run(() -> group.treeDefect().isEmpty(), atMost);
+        assertThat(group.treeDefect()).as(rerun()).isEmpty();
     }
 
     /** Runs until the condition holds, and returns how many seconds that took. */

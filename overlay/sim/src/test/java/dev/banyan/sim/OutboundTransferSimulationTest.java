@@ -227,7 +227,7 @@ class OutboundTransferSimulationTest {
     /** Twenty members. A firewall admits no new connection from or to those in the set, but keeps their tree links. */
     private static OutboundGroup groupWithFirewall(long seed, Set<Integer> blocked) {
         OutboundGroup members = new OutboundGroup(seed, 20, 0, OutboundTransferSimulationTest.class);
-        members.group.restrict((from, to) -> !blocked.contains(from) && !blocked.contains(to));
+        members.group.setReachability((from, to) -> !blocked.contains(from) && !blocked.contains(to));
         members.formTree().limitUplinks();
         return members;
     }
@@ -259,7 +259,7 @@ class OutboundTransferSimulationTest {
         Set<Integer> firewall = new TreeSet<>();
         OutboundGroup members = groupWithFirewall(seed, firewall);
         List<Integer> leaves = leaves(members);
-        members.node(leaves.get(1)).transfers().disk().limit(0);
+        members.node(leaves.get(1)).transfers().disk().setFreeBytes(0);
         firewall.add(leaves.get(2));
         Sent sent = Sent.to(members, leaves.get(0), leaves.subList(1, 3));
 
@@ -329,7 +329,7 @@ class OutboundTransferSimulationTest {
     void relaysThatCannotStoreTheFileStillPassItOn(long seed) {
         OutboundGroup members = group(seed, 3, 12);
         IntStream.range(0, 3)
-                .forEach(index -> members.node(index).transfers().disk().limit(0));
+                .forEach(index -> members.node(index).transfers().disk().setFreeBytes(0));
         List<Integer> recipients = members.outbound().subList(1, 12);
 
         new Sent(members, 3, members.group.send(3, FILE, CHUNK, 4), recipients).await();
@@ -340,20 +340,20 @@ class OutboundTransferSimulationTest {
     @MethodSource("seeds")
     void theyShareOneDownloadAlsoWithThoseThatAskLater(long seed) {
         OutboundGroup members = group(seed, 3, 20);
-        members.group.origin().serve(FILE, CHUNK, 2_000_000);
+        members.group.origin().configure(FILE, CHUNK, 2_000_000);
         int first = seed % 2 == 0 ? 0 : 3;
-        members.group.want(first, KEY);
+        members.group.requestContent(first, KEY);
 
         for (int client : members.outbound()) {
             members.simulation.runFor(Duration.ofMillis(members.random.nextInt(600)));
-            members.group.want(client, KEY);
+            members.group.requestContent(client, KEY);
         }
 
         members.await(
                 "all have the content",
                 () -> members.outbound().stream()
                         .allMatch(client ->
-                                members.node(client).transfers().fetches().hasServed(KEY)),
+                                members.node(client).transfers().fetches().isCached(KEY)),
                 Duration.ofSeconds(30));
         assertThat(members.group.origin().sentBytes()).as(members.rerun()).isEqualTo(FILE);
     }
@@ -377,13 +377,13 @@ class OutboundTransferSimulationTest {
         members.simulation.runFor(Duration.ofSeconds(5));
 
         for (int index : members.outbound()) {
-            SimSubscriber.Reading reading = members.node(index)
+            SimSubscriber.StreamProgress reading = members.node(index)
                     .live()
                     .subscriber(1)
                     .orElseThrow()
-                    .readings()
+                    .progressByStream()
                     .get(stream);
-            assertThat(reading.last()).as(members.rerun()).isEqualTo(100);
+            assertThat(reading.lastNumber()).as(members.rerun()).isEqualTo(100);
             assertThat(reading.gaps()).as(members.rerun()).isEmpty();
         }
     }

@@ -56,7 +56,7 @@ class PartitionSimulationTest {
         while (!done(group, id) && simulation.nowNanos() < healed + 40 * SECOND) {
             simulation.runFor(Duration.ofMillis(100));
         }
-        assertThat(group.notOneTree()).as(SimGroups.rerun(simulation)).isEmpty();
+        assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
         assertThat(done(group, id)).as(SimGroups.rerun(simulation)).isTrue();
     }
 
@@ -90,7 +90,7 @@ class PartitionSimulationTest {
         }
         simulation.heal(partition);
         simulation.runFor(Duration.ofSeconds(20));
-        assertThat(group.notOneTree()).as(SimGroups.rerun(simulation)).isEmpty();
+        assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
     }
 
     private static List<String> rootsOf(SimGroup group, List<Integer> side) {
@@ -107,7 +107,7 @@ class PartitionSimulationTest {
     }
 
     private static boolean done(SimGroup group, TransferId id) {
-        return group.notOneTree().isEmpty()
+        return group.treeDefect().isEmpty()
                 && group.alive().stream()
                         .allMatch(n -> n.transfers()
                                 .transfer(id)

@@ -65,9 +65,9 @@ class PatternSimulationTest {
     }
 
     private static void assertComplete(SimSubscriber subscriber, StreamId stream, long messages) {
-        assertThat(subscriber.readings()).hasEntrySatisfying(stream, reading -> {
-            assertThat(reading.first()).isEqualTo(1);
-            assertThat(reading.last()).isEqualTo(messages);
+        assertThat(subscriber.progressByStream()).hasEntrySatisfying(stream, reading -> {
+            assertThat(reading.firstNumber()).isEqualTo(1);
+            assertThat(reading.lastNumber()).isEqualTo(messages);
             assertThat(reading.gaps()).isEmpty();
         });
     }
@@ -102,7 +102,7 @@ class PatternSimulationTest {
         for (int i = 1; i < MEMBERS; i++) {
             assertThat(node(group, i).live().receivedBytes())
                     .as("node %d", i)
-                    .isEqualTo(path.contains(node(group, i).id()) ? 100L * (1000 + StreamBook.HEADER_BYTES) : 0);
+                    .isEqualTo(path.contains(node(group, i).id()) ? 100L * (1000 + MessageBoundaries.HEADER_BYTES) : 0);
         }
 
         group.unsubscribe(matching, 2);
@@ -146,21 +146,21 @@ class PatternSimulationTest {
                     .containsExactly(3);
         }
         assertThat(group.alive())
-                .allSatisfy(
-                        node -> assertThat(node.live().inside().core().topics()).isEmpty());
+                .allSatisfy(node ->
+                        assertThat(node.live().inspection().core().topics()).isEmpty());
     }
 
     @Test
     void aBlockingSubscriberStallsThePublisherAndMissesNothing() {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.withLittleMemory(1, 2, false), MEMBERS, 40_000_000);
         SimSubscriber subscriber = subscribed(group, 11, 1, key("prices.>"), SlowPolicy.BLOCK);
-        group.pace(11, 1, 0);
+        group.setConsumeRate(11, 1, 0);
         StreamId stream = group.openPublisher(5, "prices.eur", 1);
         group.publish(stream, 2000, 1000, false);
         group.simulation().runFor(Duration.ofSeconds(15));
         assertThat(SimGroups.publisher(group, stream).waitingBytes()).isPositive();
 
-        group.pace(11, 1, Long.MAX_VALUE);
+        group.setConsumeRate(11, 1, Long.MAX_VALUE);
         group.simulation().runFor(Duration.ofSeconds(20));
         assertComplete(subscriber, stream, 2000);
     }

@@ -44,7 +44,7 @@ class ReachabilitySimulationTest {
     void membersThatReachOnlyTheHubWaitForOneDialTimeoutInAll(int members) {
         SimGroup group = SimGroups.withNice(members, 4);
         group.useEdgeNodes(List.of(0));
-        group.restrict((from, to) -> from == 0 || to == 0);
+        group.setReachability((from, to) -> from == 0 || to == 0);
         IntStream.rangeClosed(0, members).forEach(index -> group.join(index, 0));
         SimGroups.becomesOneTree(group, Duration.ofMinutes(5));
 
@@ -66,7 +66,7 @@ class ReachabilitySimulationTest {
         int size = 6 + random.nextInt(15);
         SimGroup group = SimGroups.withNice(seed, 4);
         group.useEdgeNodes(IntStream.range(0, cores).boxed().toList());
-        group.restrict(firewalls(random, cores, size));
+        group.setReachability(firewalls(random, cores, size));
         IntStream.range(0, size)
                 .forEach(index ->
                         group.simulation().at(random.nextLong(2_000_000_000L), "start", () -> group.join(index, 0)));

@@ -63,7 +63,7 @@ final class ShapedTransfer {
     }
 
     private void limit(int host, NetworkShape.Rates rates) {
-        group.simulation().limitAccess(host, rates.uplinkBitsPerSecond(), rates.downlinkBitsPerSecond());
+        group.simulation().limitBandwidth(host, rates.uplinkBitsPerSecond(), rates.downlinkBitsPerSecond());
     }
 
     /** Sends the file, and runs until the awaited members that are alive have it, or for so many times the bound. */
@@ -74,10 +74,10 @@ final class ShapedTransfer {
                 .forEach(change -> simulation.at(
                         begin + change.after().toNanos(), "rates", () -> limit(change.host(), change.rates())));
         SendSettings send = SendSettings.from(Section.at(config, "banyan.bulk"), FAN_OUT);
-        int stripes = send.stripesForSome(shape.fileBytes(), shape.hosts().size() - 1);
+        int stripes = send.stripesForSelected(shape.fileBytes(), shape.hosts().size() - 1);
         id = group.send(0, shape.fileBytes(), send.preferredChunkBytes(shape.fileBytes(), stripes), stripes);
         List<Integer> waiting = new ArrayList<>(shape.awaited());
-        double limit = boundsMax * shape.boundSeconds();
+        double limit = boundsMax * shape.lowerBoundSeconds();
         do {
             simulation.runFor(STEP);
             seconds = (simulation.nowNanos() - begin) / 1e9;
@@ -85,7 +85,7 @@ final class ShapedTransfer {
                     || at(host).filter(transfer -> transfer.finishedNanos() >= 0)
                             .isPresent());
             waiting.forEach(host -> at(host).ifPresent(transfer ->
-                    linksMax = Math.max(linksMax, transfer.linkedTo().size())));
+                    linksMax = Math.max(linksMax, transfer.linkedPeers().size())));
         } while (!waiting.isEmpty() && seconds < limit);
         return this;
     }
@@ -96,7 +96,7 @@ final class ShapedTransfer {
 
     /** The time as a multiple of the bound. */
     double ratio() {
-        return seconds / shape.boundSeconds();
+        return seconds / shape.lowerBoundSeconds();
     }
 
     double copiesFrom(int host) {

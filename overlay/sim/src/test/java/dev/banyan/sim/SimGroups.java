@@ -83,10 +83,10 @@ final class SimGroups {
     static void becomesOneTree(SimGroup group, Duration within) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + within.toNanos();
-        while (group.notOneTree().isPresent() && simulation.nowNanos() < limit) {
+        while (group.treeDefect().isPresent() && simulation.nowNanos() < limit) {
             simulation.runFor(Duration.ofMillis(100));
         }
-        assertThat(group.notOneTree())
+        assertThat(group.treeDefect())
                 .as("%s at %d ms", rerun(simulation, CALLER.getCallerClass()), simulation.nowNanos() / 1_000_000)
                 .isEmpty();
     }
@@ -123,7 +123,7 @@ final class SimGroups {
     static SimGroup withoutBuilder(long seed, int fanOut) {
         SimGroup group =
                 new SimGroup(seed, settings(fanOut), plane(seed), (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
@@ -137,7 +137,7 @@ final class SimGroups {
         SimGroupSettings settings = onNetwork(settings(fanOut), network);
         SimGroup group =
                 new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
@@ -172,7 +172,7 @@ final class SimGroups {
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
         SimGroup group =
                 new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
@@ -189,7 +189,7 @@ final class SimGroups {
                 plane(seed),
                 nice ? SimGroup.BuilderFactory.nice(settings.nice()) : (id, random) -> new NoBuilder(),
                 new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
@@ -210,7 +210,7 @@ final class SimGroups {
         });
         SimGroup group =
                 new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(test, seed));
+        group.simulation().setRerunCommand(command(test, seed));
         return group;
     }
 
@@ -233,7 +233,7 @@ final class SimGroups {
     private static SimGroup withNice(long seed, SimGroupSettings settings, Class<?> test) {
         SimGroup group = new SimGroup(
                 seed, settings, plane(seed), SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
-        group.simulation().rerunBy(command(test, seed));
+        group.simulation().setRerunCommand(command(test, seed));
         return group;
     }
 
@@ -242,7 +242,7 @@ final class SimGroups {
         SimGroupSettings settings = SimGroupSettings.from(Section.at(planned, "banyan"), fanOut);
         SimGroup group = new SimGroup(
                 seed, settings, plane(seed), SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 

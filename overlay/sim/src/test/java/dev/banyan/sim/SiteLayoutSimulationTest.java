@@ -24,7 +24,7 @@ class SiteLayoutSimulationTest {
     private static SitedGroup labelled(long seed, String first, String second, String third) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 24);
         Map<String, String> labels = Map.of("site-1", first, "site-2", second, "site-3", third);
-        sited.group.labelSites(
+        sited.group.setSites(
                 member -> Site.labelled(labels.get(sited.sites.siteOf(member).path())));
         return sited.formed();
     }
@@ -60,7 +60,7 @@ class SiteLayoutSimulationTest {
     @MethodSource("seeds")
     void aSiteForEachMemberDoesNotMakeTheSourceSendToEach(long seed) {
         SitedGroup sited = new SitedGroup(seed, 1, 1, 60);
-        sited.group.labelSites(member -> Site.labelled("host-" + member));
+        sited.group.setSites(member -> Site.labelled("host-" + member));
         TransferId id = sendToAll(sited.formed(), 7);
         assertThat(sited.sentBy(7, id)).as(sited.rerun()).isLessThan((long) (1.15 * FILE));
     }
@@ -70,7 +70,7 @@ class SiteLayoutSimulationTest {
     void labelsAreIntroducedByARollingRestart(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 12).unlabelled();
         SimGroups.grown(sited.group, sited.members, Duration.ofSeconds(2), 1, Duration.ofSeconds(30));
-        sited.group.labelSites(sited.sites::siteOf);
+        sited.group.setSites(sited.sites::siteOf);
         for (int member = sited.members - 1; member >= 0; member--) {
             sited.group.leave(member);
             sited.simulation.runFor(Duration.ofSeconds(3));

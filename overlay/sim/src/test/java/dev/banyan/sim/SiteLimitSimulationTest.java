@@ -36,7 +36,7 @@ class SiteLimitSimulationTest {
         Wan(SitedGroup sited) {
             this.sited = sited;
             sited.group.watchTraffic((from, to, bytes) -> {
-                sited.sites.chunk(from, to, bytes);
+                sited.sites.chunkArrived(from, to, bytes);
                 if (!site(from).equals(site(to))) {
                     Arrival arrival = new Arrival(sited.simulation.nowNanos(), bytes);
                     for (String link : List.of("out of " + site(from), "into " + site(to))) {

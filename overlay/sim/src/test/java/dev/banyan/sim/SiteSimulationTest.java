@@ -65,7 +65,7 @@ class SiteSimulationTest {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 30).formed();
         List<Integer> entries = new ArrayList<>();
         sited.group.watchTraffic((from, to, bytes) -> {
-            sited.sites.chunk(from, to, bytes);
+            sited.sites.chunkArrived(from, to, bytes);
             if (!sited.sites.siteOf(SimNames.index(from)).equals(sited.sites.siteOf(SimNames.index(to)))) {
                 entries.add(SimNames.index(to));
             }
@@ -91,7 +91,7 @@ class SiteSimulationTest {
         List<Integer> site = sited.sites.membersOf("site-2");
         List<Integer> entries = new ArrayList<>();
         sited.group.watchTraffic((from, to, bytes) -> {
-            sited.sites.chunk(from, to, bytes);
+            sited.sites.chunkArrived(from, to, bytes);
             if (site.contains(SimNames.index(to)) && !site.contains(SimNames.index(from))) {
                 entries.add(SimNames.index(to));
             }
@@ -251,12 +251,13 @@ class SiteSimulationTest {
     @MethodSource("seeds")
     void requestsThatTrickleInShareOneDownloadAndOneCopyPerSite(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, seed % 2 == 0 ? 24 : 60).formed();
-        sited.group.want(0, "key");
+        sited.group.requestContent(0, "key");
         sited.simulation.runFor(Duration.ofMillis(300));
         for (int member = 1; member < sited.members; member++) {
             int index = member;
             long delay = sited.random.nextLong(seed % 3 == 0 ? 500_000_000 : 10_000_000_000L);
-            sited.simulation.at(sited.simulation.nowNanos() + delay, "request", () -> sited.group.want(index, "key"));
+            sited.simulation.at(
+                    sited.simulation.nowNanos() + delay, "request", () -> sited.group.requestContent(index, "key"));
         }
         awaitCached(sited, IntStream.range(0, sited.members).boxed().toList());
 
@@ -269,15 +270,15 @@ class SiteSimulationTest {
     @MethodSource("seeds")
     void sitesThatRequestOneAfterAnotherAreServedByThoseThatHaveFinished(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 3).formed();
-        sited.group.origin().serve(30L * SitedGroup.CHUNK, SitedGroup.CHUNK, SitedGroup.UPLINK);
+        sited.group.origin().configure(30L * SitedGroup.CHUNK, SitedGroup.CHUNK, SitedGroup.UPLINK);
         for (int first = 0; first < 3; first++) {
             for (int step = 1; step <= 2; step++) {
                 String key = first + "/" + step;
                 for (int turn = 0; turn < 3; turn++) {
                     int member = (first + turn * step) % 3;
-                    sited.group.want(member, key);
+                    sited.group.requestContent(member, key);
                     sited.await(
-                            () -> sited.node(member).transfers().fetches().hasServed(key),
+                            () -> sited.node(member).transfers().fetches().isCached(key),
                             Duration.ofSeconds(5),
                             () -> member + " lacks " + key);
                 }
@@ -292,14 +293,14 @@ class SiteSimulationTest {
         List<List<Integer>> bySite =
                 sited.sites.names().stream().map(sited.sites::membersOf).toList();
         List<Integer> holders = bySite.stream().map(members -> members.get(0)).toList();
-        holders.forEach(member -> sited.group.want(member, "key"));
+        holders.forEach(member -> sited.group.requestContent(member, "key"));
         awaitCached(sited, holders);
         sited.simulation.runFor(Duration.ofSeconds(90));
         sited.sites.resetCounts();
 
         for (int site : List.of(2, 0)) {
             int member = bySite.get(site).get(1);
-            sited.group.want(member, "key");
+            sited.group.requestContent(member, "key");
             awaitCached(sited, List.of(member));
         }
         sited.assertCopies(0, 1, 0, 0);
@@ -307,7 +308,7 @@ class SiteSimulationTest {
 
     private static void awaitCached(SitedGroup sited, List<Integer> members) {
         Supplier<List<Integer>> lacking = () -> members.stream()
-                .filter(member -> !sited.node(member).transfers().fetches().hasServed("key"))
+                .filter(member -> !sited.node(member).transfers().fetches().isCached("key"))
                 .toList();
         sited.await(() -> lacking.get().isEmpty(), Duration.ofSeconds(40), () -> lacking.get() + " lack the content");
     }

@@ -41,7 +41,7 @@ final class SitedGroup {
     }
 
     SitedGroup unlabelled() {
-        group.labelSites(member -> Site.NONE);
+        group.setSites(member -> Site.NONE);
         return this;
     }
 
@@ -56,7 +56,7 @@ final class SitedGroup {
         await(
                 () -> sites.isEnteredOnce(group),
                 Duration.ofMinutes(3),
-                () -> group.notOneTree() + " " + sites.treeEntries(group));
+                () -> group.treeDefect() + " " + sites.enteringEdgeCounts(group));
         simulation.runFor(Duration.ofSeconds(1));
         return this;
     }

@@ -54,20 +54,21 @@ class StreamScenarioTest {
         return group.node(index).orElseThrow();
     }
 
-    private static SimSubscriber.Reading reading(SimGroup group, int index, StreamId stream) {
+    private static SimSubscriber.StreamProgress reading(SimGroup group, int index, StreamId stream) {
         SimSubscriber subscriber =
                 node(group, index).live().subscriber(SUBSCRIPTION).orElseThrow();
-        return Optional.ofNullable(subscriber.readings().get(stream)).orElseGet(SimSubscriber.Reading::new);
+        return Optional.ofNullable(subscriber.progressByStream().get(stream))
+                .orElseGet(SimSubscriber.StreamProgress::new);
     }
 
     private static StreamStatus status(SimGroup group, int index, StreamId stream) {
-        return node(group, index).live().inside().status(stream);
+        return node(group, index).live().inspection().status(stream);
     }
 
     private static boolean allHave(SimGroup group, StreamId stream, long number) {
         return group.alive().stream()
                 .map(node -> SimNames.index(node.id()))
-                .allMatch(index -> reading(group, index, stream).last() >= number);
+                .allMatch(index -> reading(group, index, stream).lastNumber() >= number);
     }
 
     private static void nobodyHasAGap(SimGroup group, StreamId stream) {
@@ -155,7 +156,7 @@ class StreamScenarioTest {
         until(
                 group,
                 Duration.ofMillis(500),
-                () -> reading(group, children.get(0), stream).last() == 120);
+                () -> reading(group, children.get(0), stream).lastNumber() == 120);
         group.crash(0);
         for (int other : children.subList(1, children.size())) {
             group.simulation().thaw(other);
@@ -185,20 +186,21 @@ class StreamScenarioTest {
         until(
                 group,
                 Duration.ofMillis(500),
-                () -> reading(group, parent, stream).last() == 120);
+                () -> reading(group, parent, stream).lastNumber() == 120);
         group.crash(leaf);
         group.simulation().runFor(Duration.ofMillis(300));
         group.simulation().thaw(grandparent);
         until(group, Duration.ofSeconds(20), () -> allEnded(group, stream));
         for (SimNode node : group.alive()) {
-            assertThat(reading(group, SimNames.index(node.id()), stream).last()).isEqualTo(120);
+            assertThat(reading(group, SimNames.index(node.id()), stream).lastNumber())
+                    .isEqualTo(120);
         }
         nobodyHasAGap(group, stream);
         until(
                 group,
                 Duration.ofSeconds(5),
                 () -> group.alive().stream()
-                        .allMatch(node -> node.live().inside().status(stream) == null));
+                        .allMatch(node -> node.live().inspection().status(stream) == null));
     }
 
     @Test
@@ -207,10 +209,10 @@ class StreamScenarioTest {
         int leaf = deepestLeaf(group);
         int parent = parentOf(group, leaf).orElseThrow();
         StreamId stream = publishingTen(group);
-        group.pace(leaf, SUBSCRIPTION, 0);
+        group.setConsumeRate(leaf, SUBSCRIPTION, 0);
         group.publish(stream, 60_000, 1000, false);
         group.simulation().runFor(Duration.ofSeconds(20));
-        assertThat(reading(group, parent, stream).last()).isEqualTo(60_010);
+        assertThat(reading(group, parent, stream).lastNumber()).isEqualTo(60_010);
         assertThat(node(group, leaf)
                         .live()
                         .subscriber(SUBSCRIPTION)
@@ -268,7 +270,7 @@ class StreamScenarioTest {
         group.subscribe(leaf, SUBSCRIPTION + 3, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
         StreamId stream = publishingTen(group);
         for (int i = 1; i <= 3; i++) {
-            group.pace(leaf, SUBSCRIPTION + i, 0);
+            group.setConsumeRate(leaf, SUBSCRIPTION + i, 0);
         }
         group.publish(stream, 130_000, 1000, false);
         group.simulation().runFor(Duration.ofSeconds(15));
@@ -283,7 +285,7 @@ class StreamScenarioTest {
             above = parentOf(group, above.get());
         }
         for (int i = 1; i <= 3; i++) {
-            group.pace(leaf, SUBSCRIPTION + i, Long.MAX_VALUE);
+            group.setConsumeRate(leaf, SUBSCRIPTION + i, Long.MAX_VALUE);
         }
         until(group, Duration.ofSeconds(30), () -> allHave(group, stream, 130_010));
         nobodyHasAGap(group, stream);
@@ -292,7 +294,7 @@ class StreamScenarioTest {
     private static List<NodeId> blocking(SimGroup group, int node) {
         List<NodeId> named = new ArrayList<>();
         for (LiveEffect event : node(group, node).live().events()) {
-            if (event instanceof LiveEffect.ReceiverBlocks blocks) {
+            if (event instanceof LiveEffect.BlockedByReceiver blocks) {
                 named.add(blocks.receiver());
             }
         }
@@ -418,7 +420,7 @@ class StreamScenarioTest {
         simulation.heal(partition);
         group.publish(stream, 100, 1000, false);
         until(group, Duration.ofSeconds(60), () -> allHave(group, stream, 6200));
-        until(group, Duration.ofSeconds(20), () -> group.notOneTree().isEmpty());
+        until(group, Duration.ofSeconds(20), () -> group.treeDefect().isEmpty());
         for (SimNode node : group.alive()) {
             assertThat(reading(group, SimNames.index(node.id()), stream).gaps())
                     .as(node.id().toString())

@@ -55,14 +55,15 @@ class StreamSimulationTest {
         List<String> lacking = new ArrayList<>();
         for (SimNode node : group.alive()) {
             for (SimSubscriber subscriber : node.live().subscribers()) {
-                SimSubscriber.Reading reading = subscriber.readings().get(stream);
+                SimSubscriber.StreamProgress reading =
+                        subscriber.progressByStream().get(stream);
                 boolean publisherLives = group.node(stream.publisher()).isPresent();
                 boolean done = publisherLives
-                        ? reading != null && reading.last() >= group.published(stream)
+                        ? reading != null && reading.lastNumber() >= group.publishedCount(stream)
                         : reading == null || reading.ended();
                 if (!done) {
-                    lacking.add(node.id() + " " + (reading == null ? "nothing" : "up to " + reading.last()) + " "
-                            + node.live().inside().status(stream));
+                    lacking.add(node.id() + " " + (reading == null ? "nothing" : "up to " + reading.lastNumber()) + " "
+                            + node.live().inspection().status(stream));
                 }
             }
         }
@@ -80,15 +81,15 @@ class StreamSimulationTest {
                         "%s at %d ms; %d published; tree: %s",
                         SimGroups.rerun(simulation),
                         simulation.nowNanos() / 1_000_000,
-                        group.published(stream),
-                        group.notOneTree())
+                        group.publishedCount(stream),
+                        group.treeDefect())
                 .isEmpty();
     }
 
     private static void nobodyMissesAny(SimGroup group, StreamId stream) {
         for (SimNode node : group.alive()) {
             for (SimSubscriber subscriber : node.live().subscribers()) {
-                assertThat(subscriber.readings().get(stream).gaps())
+                assertThat(subscriber.progressByStream().get(stream).gaps())
                         .as(SimGroups.rerun(group.simulation()) + " " + node.id())
                         .isEmpty();
             }
@@ -112,8 +113,10 @@ class StreamSimulationTest {
         assertThat(publisher.receipts()).as(SimGroups.rerun(group.simulation())).hasSize(1000);
         assertThat(publisher.receipts()).allMatch(r -> r.departed().isEmpty());
         Simulation simulation = group.simulation();
-        simulation.runUntil(() -> publisher.audience() == MEMBERS, simulation.nowNanos() + 5 * SECOND);
-        assertThat(publisher.audience()).as(SimGroups.rerun(group.simulation())).isEqualTo(MEMBERS);
+        simulation.runUntil(() -> publisher.subscriberCount() == MEMBERS, simulation.nowNanos() + 5 * SECOND);
+        assertThat(publisher.subscriberCount())
+                .as(SimGroups.rerun(group.simulation()))
+                .isEqualTo(MEMBERS);
     }
 
     /** Most of the groups are small and have little memory, so that many seeds can be tried and little is enough for trouble. */

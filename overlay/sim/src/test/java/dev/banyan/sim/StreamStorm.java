@@ -212,7 +212,7 @@ final class StreamStorm {
     private void pace(long bytesPerSecond) {
         int index = anyAlive();
         subscriptions.computeIfPresent(index, (i, count) -> {
-            group.pace(i, 1 + random.nextInt(count), bytesPerSecond);
+            group.setConsumeRate(i, 1 + random.nextInt(count), bytesPerSecond);
             return count;
         });
     }
@@ -241,7 +241,7 @@ final class StreamStorm {
             if (simulation.isFrozen(index)) {
                 simulation.thaw(index);
             }
-            node.live().subscribers().forEach(s -> group.pace(index, s.number, Long.MAX_VALUE));
+            node.live().subscribers().forEach(s -> group.setConsumeRate(index, s.number, Long.MAX_VALUE));
         }
         long limit = simulation.nowNanos() + within.toNanos();
         while (!lacking().isEmpty() && simulation.nowNanos() < limit) {
@@ -252,17 +252,17 @@ final class StreamStorm {
                         "%s at %d ms; tree: %s",
                         SimGroups.rerun(simulation, StreamSimulationTest.class),
                         simulation.nowNanos() / 1_000_000,
-                        group.notOneTree())
+                        group.treeDefect())
                 .isEmpty();
         theRootCountsTheLivingAndNobodyElse();
     }
 
     private void theRootCountsTheLivingAndNobodyElse() {
         long limit = simulation.nowNanos() + ROSTER_PATIENCE.toNanos();
-        while (!TreeShape.wrongRoster(group).isEmpty() && simulation.nowNanos() < limit) {
+        while (!TreeShape.rosterDefect(group).isEmpty() && simulation.nowNanos() < limit) {
             simulation.runFor(Duration.ofMillis(200));
         }
-        assertThat(TreeShape.wrongRoster(group))
+        assertThat(TreeShape.rosterDefect(group))
                 .as(SimGroups.rerun(simulation, StreamSimulationTest.class))
                 .isEmpty();
     }
@@ -272,9 +272,9 @@ final class StreamStorm {
         List<String> lacking = new ArrayList<>();
         for (SimNode node : group.alive()) {
             for (SimSubscriber subscriber : node.live().subscribers()) {
-                if (!subscriber.wasCut()) {
+                if (!subscriber.wasTerminated()) {
                     subscriber
-                            .readings()
+                            .progressByStream()
                             .forEach((stream, reading) ->
                                     lacksOf(node, stream, reading).ifPresent(lacking::add));
                     lacking.addAll(neverStarted(node, subscriber));
@@ -287,7 +287,7 @@ final class StreamStorm {
                     .filter(publisher -> publisher.waitingBytes() > 0 || !hasAllReceipts(publisher))
                     .filter(publisher -> publisher.failure().isEmpty())
                     .ifPresent(publisher -> lacking.add(stream + ": " + publisher.waitingBytes() + " bytes wait, "
-                            + publisher.receipts().size() + " of " + publisher.receiptsAsked() + " receipts"));
+                            + publisher.receipts().size() + " of " + publisher.receiptsRequested() + " receipts"));
         }
         return lacking;
     }
@@ -299,31 +299,31 @@ final class StreamStorm {
             lacking.add(node.id() + " is not ready");
         }
         for (StreamId stream : streams) {
-            SimSubscriber.Reading reading = subscriber.readings().get(stream);
+            SimSubscriber.StreamProgress reading = subscriber.progressByStream().get(stream);
             boolean goesOn = group.node(stream.publisher()).isPresent() && !closed.contains(stream);
             if (reading == null && goesOn && subscriber.covers(stream.topic())) {
                 lacking.add(node.id() + " has nothing of " + stream);
             }
             if (reading != null
-                    && reading.first() > 1
+                    && reading.firstNumber() > 1
                     && readyBefore.getOrDefault(stream, List.of()).contains(subscriber)) {
-                lacking.add(node.id() + " began " + stream + " at " + reading.first());
+                lacking.add(node.id() + " began " + stream + " at " + reading.firstNumber());
             }
         }
         return lacking;
     }
 
     private static boolean hasAllReceipts(SimPublisher publisher) {
-        return publisher.receipts().size() == publisher.receiptsAsked();
+        return publisher.receipts().size() == publisher.receiptsRequested();
     }
 
-    private Optional<String> lacksOf(SimNode node, StreamId stream, SimSubscriber.Reading reading) {
+    private Optional<String> lacksOf(SimNode node, StreamId stream, SimSubscriber.StreamProgress reading) {
         boolean goesOn = group.node(stream.publisher()).isPresent() && !closed.contains(stream);
-        boolean done = reading.ended() || (goesOn && reading.last() >= group.published(stream));
+        boolean done = reading.ended() || (goesOn && reading.lastNumber() >= group.publishedCount(stream));
         return done
                 ? Optional.empty()
-                : Optional.of(node.id() + " has " + stream + " up to " + reading.last() + " of "
-                        + group.published(stream) + " "
-                        + node.live().inside().status(stream));
+                : Optional.of(node.id() + " has " + stream + " up to " + reading.lastNumber() + " of "
+                        + group.publishedCount(stream) + " "
+                        + node.live().inspection().status(stream));
     }
 }

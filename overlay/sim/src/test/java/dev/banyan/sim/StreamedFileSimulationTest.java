@@ -73,7 +73,7 @@ class StreamedFileSimulationTest {
         assertThat(without(group, id, node -> hasFile(node, id, fileBytes)))
                 .as(
                         "%s at %d ms; tree: %s",
-                        SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000, group.notOneTree())
+                        SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000, group.treeDefect())
                 .isEmpty();
     }
 
@@ -179,7 +179,7 @@ class StreamedFileSimulationTest {
                 .filter(t -> t.core().isOver() && !(t.core().memberState() instanceof MemberState.Verified))
                 .isPresent();
         assertThat(without(group, id, isOver)).as(SimGroups.rerun(simulation)).isEmpty();
-        assertThat(outcome(group, source, id).sourceFailure()).hasValue(SimProducer.BROKE_OFF);
+        assertThat(outcome(group, source, id).sourceFailure()).hasValue(SimProducer.ABORT_REASON);
     }
 
     /** Whoever knows the end tells the others, as long as all chunks are somewhere. */
@@ -211,8 +211,8 @@ class StreamedFileSimulationTest {
         SplittableRandom random = new SplittableRandom(seed);
         int full = 1 + random.nextInt(MEMBERS - 1);
         int corrupting = 1 + (full + random.nextInt(MEMBERS - 2)) % (MEMBERS - 1);
-        group.node(full).orElseThrow().transfers().disk().limit(10 * CHUNK);
-        group.node(corrupting).orElseThrow().transfers().disk().corruptSent(0.05);
+        group.node(full).orElseThrow().transfers().disk().setFreeBytes(10 * CHUNK);
+        group.node(corrupting).orElseThrow().transfers().disk().setCorruptChance(0.05);
         TransferId id = send(group, 0, producer(FILE));
         Predicate<SimNode> hasIt = node -> SimNames.index(node.id()) == full || hasFile(node, id, FILE);
         simulation.runUntil(() -> group.alive().stream().allMatch(hasIt), simulation.nowNanos() + 60 * SECOND);

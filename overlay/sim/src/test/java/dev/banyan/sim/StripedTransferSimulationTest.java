@@ -308,7 +308,7 @@ class StripedTransferSimulationTest {
         IntStream.generate(() -> 1 + random.nextInt(MEMBERS - 1))
                 .distinct()
                 .limit(1 + seed % 3)
-                .forEach(i -> group.node(i).orElseThrow().transfers().disk().corruptSent(1));
+                .forEach(i -> group.node(i).orElseThrow().transfers().disk().setCorruptChance(1));
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         untilAllHaveIt(group, id, Duration.ofSeconds(90));
         long rejected = group.alive().stream()

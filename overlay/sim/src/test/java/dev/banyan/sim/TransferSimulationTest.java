@@ -50,7 +50,7 @@ class TransferSimulationTest {
         assertThat(lacking(group, id, butNot))
                 .as(
                         "%s at %d ms; tree: %s",
-                        SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000, group.notOneTree())
+                        SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000, group.treeDefect())
                 .isEmpty();
     }
 
@@ -197,7 +197,7 @@ class TransferSimulationTest {
                     .transfer(id)
                     .ifPresent(t -> held.or(t.verifiedChunks().toBitSet()));
         }
-        assertThat(group.notOneTree()).as(SimGroups.rerun(simulation)).isEmpty();
+        assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
         for (SimNode node : group.alive()) {
             if (!held.isEmpty()) {
                 assertThat(node.transfers()
@@ -216,12 +216,12 @@ class TransferSimulationTest {
     void aFullDiskAndACorruptingRelayHarmNobodyElse(long seed) {
         SimGroup group = grown(seed, 4);
         SimNode corrupting = busiest(group);
-        corrupting.transfers().disk().corruptSent(0.05);
+        corrupting.transfers().disk().setCorruptChance(0.05);
         int full = IntStream.range(1, MEMBERS)
                 .filter(i -> i != SimNames.index(corrupting.id()))
                 .findFirst()
                 .orElseThrow();
-        group.node(full).orElseThrow().transfers().disk().limit(10 * CHUNK);
+        group.node(full).orElseThrow().transfers().disk().setFreeBytes(10 * CHUNK);
         TransferId id = group.send(0, FILE, CHUNK, 1);
         everybodyGetsTheFile(group, id, List.of(full), Duration.ofSeconds(60));
         group.simulation().runFor(Duration.ofSeconds(5));

@@ -97,7 +97,7 @@ class UnequalNetworkSimulationTest {
                 () -> sent.group.crash(1),
                 () -> SimGroups.freeze(simulation, 2, random.nextLong(6_000_000_000L)),
                 () -> simulation.cutLink(3, random.nextInt(hosts)),
-                () -> sent.group.node(4).orElseThrow().transfers().disk().corruptSent(0.5));
+                () -> sent.group.node(4).orElseThrow().transfers().disk().setCorruptChance(0.5));
         faults.forEach(
                 fault -> simulation.at(simulation.nowNanos() + random.nextLong(18_000_000_000L), "fault", fault));
 

@@ -59,7 +59,7 @@ final class SettingKeys {
                 .forEach(name -> add(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
         // The first definition of a key wins. Only allKeys has the advanced settings, but it is read last,
         // because it includes system properties, which can misspell a key or change its type.
-        Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.own())
+        Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.ofLibrary())
                 .resolve();
         collect(List.of(ROOT, PEKKO), defaults.getObject(PEKKO), false);
         collect(List.of(ROOT), defaults.getObject(ROOT), false);
@@ -96,7 +96,7 @@ final class SettingKeys {
     }
 
     /** Returns the names of Banyan's own settings, for property sources that cannot list their properties. */
-    Stream<String> names() {
+    Stream<String> knownNames() {
         return byPath.values().stream()
                 .filter(key -> !key.isPekko() && (key.kind() == Kind.VALUE || key.kind() == Kind.LIST))
                 .map(SettingKey::name);

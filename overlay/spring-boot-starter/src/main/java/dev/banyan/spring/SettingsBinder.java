@@ -73,7 +73,7 @@ final class SettingsBinder {
         } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
             Stream<String> names = source instanceof EnumerablePropertySource<?> enumerable
                     ? Arrays.stream(enumerable.getPropertyNames())
-                    : keys.names();
+                    : keys.knownNames();
             names.filter(name -> name.regionMatches(true, 0, SettingKeys.ROOT, 0, SettingKeys.ROOT.length()))
                     .forEach(name -> read(source, name));
         }
@@ -142,7 +142,7 @@ final class SettingsBinder {
             // log-level need them.
             value = flag ? "on" : "off";
         } else {
-            value = text(key, setting, single);
+            value = resolvePlaceholders(key, setting, single);
         }
         Config base = key.kind() == Kind.ENTRY ? withoutNestedEntries(config, key) : config;
         return base.withValue(key.name(), ConfigValueFactory.fromAnyRef(value, setting.origin()));
@@ -173,7 +173,7 @@ final class SettingsBinder {
         }
         Object single = setting.values().get(NO_INDEX);
         if (single != null && !(single instanceof Collection<?>)) {
-            return Arrays.stream(text(key, setting, single).split(","))
+            return Arrays.stream(resolvePlaceholders(key, setting, single).split(","))
                     .map(String::strip)
                     .filter(element -> !element.isEmpty())
                     .toList();
@@ -183,10 +183,12 @@ final class SettingsBinder {
         }
         Collection<?> elements =
                 single instanceof Collection<?> given ? given : setting.values().values();
-        return elements.stream().map(element -> text(key, setting, element)).toList();
+        return elements.stream()
+                .map(element -> resolvePlaceholders(key, setting, element))
+                .toList();
     }
 
-    private String text(SettingKey key, Setting setting, Object value) {
+    private String resolvePlaceholders(SettingKey key, Setting setting, Object value) {
         try {
             return environment.resolveRequiredPlaceholders(value.toString());
         } catch (IllegalArgumentException e) {

@@ -15,8 +15,8 @@ public final class BufferPools {
     public static final int ALIGNMENT = 4096;
 
     private static final int PAGE_BYTES = 8192;
-    private static final int CHUNK_ORDER = 6;
-    private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
+    private static final int MESSAGE_CHUNK_ORDER = 6;
+    private static final int MESSAGE_CHUNK_BYTES = PAGE_BYTES << MESSAGE_CHUNK_ORDER;
 
     /** Gives chunks of 16 MiB. */
     private static final int FILE_CHUNK_ORDER = 11;
@@ -25,7 +25,8 @@ public final class BufferPools {
      * For publishers, stream logs, and links that carry no files. Each allocating thread makes one Netty chunk (block of pooled memory)
      * resident, so this pool's chunks have 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
-    public static final ByteBufAllocator MESSAGES = pool(PooledByteBufAllocator.defaultNumDirectArena(), CHUNK_ORDER);
+    public static final ByteBufAllocator MESSAGES =
+            pool(PooledByteBufAllocator.defaultNumDirectArena(), MESSAGE_CHUNK_ORDER);
 
     /**
      * For file content and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one must be mapped and
@@ -48,7 +49,7 @@ public final class BufferPools {
     }
 
     /** Allocates an empty buffer of fixed capacity, in which the offset {@code headerBytes} is aligned for direct I/O. */
-    public static ByteBuf aligned(ByteBufAllocator allocator, int bytes, int headerBytes) {
+    public static ByteBuf allocateAligned(ByteBufAllocator allocator, int bytes, int headerBytes) {
         ByteBuf memory = allocator.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
         int misaligned = memory.nioBuffer(0, ALIGNMENT).alignmentOffset(headerBytes, ALIGNMENT);
         return memory.slice(ALIGNMENT - misaligned, bytes).clear();
@@ -56,6 +57,6 @@ public final class BufferPools {
 
     /** Returns the pool for a message of this size. */
     public static ByteBufAllocator forMessage(int bytes) {
-        return bytes <= CHUNK_BYTES ? MESSAGES : FILES;
+        return bytes <= MESSAGE_CHUNK_BYTES ? MESSAGES : FILES;
     }
 }

@@ -26,38 +26,38 @@ import java.util.stream.Stream;
  */
 record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Survey survey, ImageCatalog catalog) {
 
-    private Application running() {
-        return ledger.application(survey, selector);
+    private Application runningApplication() {
+        return ledger.applicationInScope(survey, selector);
     }
 
     /** Chooses the application of a new build. Hooks or images that the options omit are inherited from the running version. */
     Application ofBuild(DeployOptions options) {
-        return requireUsable(override(running(), options));
+        return requireUsable(override(runningApplication(), options));
     }
 
     /** Chooses the application of a promotion, which keeps the tested hooks and images instead of inheriting from the running version. */
     Application ofPromoted(Application tested, DeployOptions options) {
         if (options.hooks().isEmpty()
                 && tested.hooks().isEmpty()
-                && !running().hooks().isEmpty()) {
-            throw wouldDrop("hooks");
+                && !runningApplication().hooks().isEmpty()) {
+            throw droppedByPromotion("hooks");
         }
         if (options.images().isEmpty()
                 && tested.images().isEmpty()
-                && !running().images().isEmpty()) {
-            throw wouldDrop("images");
+                && !runningApplication().images().isEmpty()) {
+            throw droppedByPromotion("images");
         }
         return requireUsable(override(tested, options));
     }
 
-    private OverlayException wouldDrop(String part) {
+    private OverlayException droppedByPromotion(String part) {
         return new OverlayException(key + " runs a version with " + part
                 + ", and the promoted one has none; deploy it with them first, or confirm with --no-" + part);
     }
 
     private Application override(Application base, DeployOptions options) {
         return new Application(
-                options.hooks().map(ApplicationCodec::byKey).orElse(base.hooks()),
+                options.hooks().map(ApplicationCodec::commandsByHookKey).orElse(base.hooks()),
                 options.images()
                         .map(names ->
                                 names.stream().map(this::resolve).distinct().toList())
@@ -77,14 +77,14 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                     + chosen.images().stream().map(Application.Image::toString).collect(Collectors.joining(", "))
                     + "); --image changes them, and --no-images removes them");
         }
-        List<String> dropped = running().hooks().keySet().stream()
+        List<String> dropped = runningApplication().hooks().keySet().stream()
                 .filter(hook -> !chosen.hooks().containsKey(hook))
                 .toList();
         if (!dropped.isEmpty()) {
             notes.add("this version drops the hooks " + String.join(", ", dropped));
         }
         if (!chosen.hooks().isEmpty()
-                && running().hooks().isEmpty()
+                && runningApplication().hooks().isEmpty()
                 && !ledger.stable().assignments().isEmpty()) {
             notes.add(
                     "the running version has no hooks, so a rollback to it runs only those that the members configure");
@@ -104,7 +104,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         if (tagged.isEmpty()) {
             throw unknownImage(name);
         }
-        List<Application.Image> onTargets = survey.selected()
+        List<Application.Image> onTargets = survey.selectedMembers()
                 .flatMap(member -> tagged.stream()
                         .filter(image -> survey.matches().test(member, image.selector()))
                         .limit(1))
@@ -128,30 +128,30 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
             return chosen;
         }
         List<String> forbiddingHooks =
-                survey.where(report -> report.state().follows() && !report.is(Report.Flag.APPLICATION_HOOKS));
-        if (!forbiddingHooks.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
+                survey.membersWhere(report -> report.state().isTarget() && !report.is(Report.Flag.APPLICATION_HOOKS));
+        if (!forbiddingHooks.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::definesHook)) {
             throw new OverlayException(
                     "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
-                            + " does not match its name on " + Commands.listed(forbiddingHooks)
+                            + " does not match its name on " + Commands.abbreviatedList(forbiddingHooks)
                             + "; add the name there and restart the node, select other members with --where, or rely on the members' own hooks with --no-hooks");
         }
-        requireImages(chosen);
+        requireImagesPushed(chosen);
         return chosen;
     }
 
-    void requireImages(Application chosen) {
+    void requireImagesPushed(Application chosen) {
         for (Application.Image image : chosen.images()) {
             List<PushedImage> pushes = catalog.pushesOf(image);
             if (pushes.isEmpty()) {
                 throw unknownImage(image);
             }
-            List<String> missed = survey.selected()
+            List<String> missed = survey.selectedMembers()
                     .filter(member ->
                             pushes.stream().noneMatch(push -> survey.matches().test(member, push.selector())))
                     .toList();
             if (!missed.isEmpty()) {
                 throw new OverlayException("cannot deploy " + key + ": the image "
-                        + pushes.get(0).name() + " has not been pushed to " + Commands.listed(missed)
+                        + pushes.get(0).name() + " has not been pushed to " + Commands.abbreviatedList(missed)
                         + "; push it " + (selector.isEmpty() ? "without --where" : "with --where " + selector));
             }
         }
@@ -171,7 +171,8 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                                 + ": its image " + image + " has expired; push it again");
             }
         }
-        if (!running().defines(Follower.Program.HOOK) || target.application().defines(Follower.Program.HOOK)) {
+        if (!runningApplication().definesHook(Follower.Program.HOOK)
+                || target.application().definesHook(Follower.Program.HOOK)) {
             return List.of();
         }
         String version = VersionId.abbreviate(target.version());

@@ -32,14 +32,14 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         return requester
                 .map(client -> new CommandCall(
                         key,
-                        client.requestKey().isEmpty() ? random : derivedId(key, verb, client),
+                        client.requestKey().isEmpty() ? random : deriveRequestId(key, verb, client),
                         true,
                         client.limit().map(Selector::toString).orElse(""),
                         new Attribution(client.subject(), client.job())))
                 .orElseGet(() -> new CommandCall(key, random, false, "", Attribution.NONE));
     }
 
-    private static String derivedId(DeploymentKey key, String verb, Requester client) {
+    private static String deriveRequestId(DeploymentKey key, String verb, Requester client) {
         byte[] request = new FieldWriter()
                 .text(key.encoded())
                 .text(verb)
@@ -53,12 +53,12 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         return new Commands.Stamp(requestId, System.currentTimeMillis(), message);
     }
 
-    String bounded(String selector) {
-        if (Selectors.contradict(selector, limit) && !limit.isEmpty()) {
+    String restrictToLimit(String selector) {
+        if (Selectors.areDisjoint(selector, limit) && !limit.isEmpty()) {
             throw new OutsideLimitException("the selector " + selector + " excludes the permitted members (" + limit
                     + "); change or omit --where");
         }
-        return Selectors.implies(selector, limit) ? selector : Selectors.both(limit, selector);
+        return Selectors.implies(selector, limit) ? selector : Selectors.intersection(limit, selector);
     }
 
     /** Checks that a generation concerns only permitted members. Otherwise, replacing it would change the desired state of other members. */
@@ -66,7 +66,7 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         for (String selector :
                 List.of(generation.selector(), generation.intent().scope())) {
             if (!Selectors.implies(selector, limit)) {
-                throw new OutsideLimitException(key + " is deployed to " + Selectors.text(selector)
+                throw new OutsideLimitException(key + " is deployed to " + Selectors.displayText(selector)
                         + ", but this client may only affect " + limit
                         + "; use another environment, or have an administrator deploy it once with --where " + limit);
             }
@@ -77,7 +77,7 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
      * Records the remote client in a new generation, and restricts the generation's selectors to the limit. This is needed because a
      * rollback or abort restores an earlier selector, which may exceed the limit.
      */
-    Generation complete(Ledger before, Generation result) {
+    Generation applyRequester(Ledger before, Generation result) {
         Intent intent = result.intent();
         if (!isRemote) {
             return result;
@@ -85,7 +85,8 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         Generation completed = before.find(result.id()).isPresent()
                 ? result
                 : new Generation(
-                        intent.withSelectors(bounded(intent.selector()), bounded(intent.stableSelector()))
+                        intent.withSelectors(
+                                        restrictToLimit(intent.selector()), restrictToLimit(intent.stableSelector()))
                                 .with(attribution),
                         result.progress());
         requireWithinLimit(completed);

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 /** Runs the deployments and pushed images of one group on this node. It survives when the node rejoins the group after an error. Thread-safe. */
 public final class DeploymentService {
     /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
-    public static final String OWN_STORES = "deployed";
+    public static final String DEPLOYER_VERSIONS_DIRECTORY = "deployed";
 
     /** The subdirectory of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
     public static final String REGISTRY_UPLOADS = "registry-uploads";
@@ -67,14 +67,15 @@ public final class DeploymentService {
                 wiring.records(),
                 wiring.storage(),
                 wiring.stateDirectory()
-                        .map(directory -> directory.resolve(OWN_STORES).resolve(host.group())),
+                        .map(directory ->
+                                directory.resolve(DEPLOYER_VERSIONS_DIRECTORY).resolve(host.group())),
                 new DeployThread(host.self().name()));
         ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
         this.savings = new SavingsSurvey(host, wiring.queries());
-        RootRequests root = new RootRequests(host, wiring.queries(), supply::wanted);
+        RootRequests root = new RootRequests(host, wiring.queries(), supply::planTransfers);
         this.bases = new PatchBases(context, root, supply, wiring.transfers(), wiring.makesPatches());
         this.imageThread = new DeployThread(host.self().name() + "-image");
-        DeployContext imageContext = context.on(imageThread);
+        DeployContext imageContext = context.withThread(imageThread);
         this.images = new ImageFollowers(imageContext, root, new TagChecks(context, wiring.queries()));
         this.followers = new Followers(context, root, new NeededImages(context, images));
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
@@ -88,7 +89,8 @@ public final class DeploymentService {
                 savings,
                 bases,
                 images::copyOf);
-        wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
+        wiring.transfers()
+                .setDeploymentAcceptor(header -> followers.accept(header).or(() -> images.acceptTransfer(header)));
     }
 
     private SupplyPlan.Demand demand(DeployMessages.Want want) {
@@ -100,11 +102,11 @@ public final class DeploymentService {
     private Report report(DeployMessages.Probe probe) {
         Report report = followers.report(probe);
         return probe.position()
-                .map(position -> position.describe(report, context.trusted(probe.key())))
+                .map(position -> position.addComparisonTo(report, context.trusted(probe.key())))
                 .orElse(report)
-                .with(Report.Flag.DRIVES, rollouts.drives(probe.key()))
-                .with(Report.Flag.FORMAT_2, true)
-                .with(Report.Flag.APPLICATIONS, true);
+                .withFlagIf(Report.Flag.DRIVES, rollouts.drives(probe.key()))
+                .withFlagIf(Report.Flag.FORMAT_2, true)
+                .withFlagIf(Report.Flag.APPLICATIONS, true);
     }
 
     /** Starts to follow deployments and, on a deployer, to continue the rollouts that have no driver. */
@@ -116,7 +118,7 @@ public final class DeploymentService {
     /** Reevaluates the deployments and images after this member's labels or receive directory have changed. */
     public void memberChanged() {
         followers.updateAll();
-        images.changed();
+        images.scheduleUpdate();
     }
 
     /** Stops following and driving, without blocking. An activation in progress continues at the next start. */

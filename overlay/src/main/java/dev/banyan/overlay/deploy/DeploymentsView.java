@@ -74,13 +74,13 @@ record DeploymentsView(
     }
 
     /** The environments in use or, if there are none, the removed ones. */
-    private static List<String> inUse(SortedMap<String, Ledger> ledgers) {
-        return live(ledgers).isEmpty() ? List.copyOf(ledgers.keySet()) : live(ledgers);
+    private static List<String> liveOrElseRemoved(SortedMap<String, Ledger> ledgers) {
+        return liveEnvironments(ledgers).isEmpty() ? List.copyOf(ledgers.keySet()) : liveEnvironments(ledgers);
     }
 
-    private static List<String> live(SortedMap<String, Ledger> ledgers) {
+    private static List<String> liveEnvironments(SortedMap<String, Ledger> ledgers) {
         return ledgers.entrySet().stream()
-                .filter(one -> one.getValue().live().isPresent())
+                .filter(one -> one.getValue().liveHead().isPresent())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -88,13 +88,14 @@ record DeploymentsView(
     /** Prefers the trusted ledgers, so that an unauthorised author cannot make a name ambiguous. */
     private List<String> knownEnvironments(String name) {
         SortedMap<String, Ledger> trusted = context.trusted(name);
-        return inUse(trusted.isEmpty() ? context.records().displayed(context.group(), name) : trusted);
+        return liveOrElseRemoved(
+                trusted.isEmpty() ? context.records().displayedLedgers(context.group(), name) : trusted);
     }
 
     @Override
     public CompletionStage<Savings> savings(DeploymentStatus status) {
-        return result(() -> {
-            String files = context.records().displayed(context.group(), status.plainName()).values().stream()
+        return toApiStage(() -> {
+            String files = context.records().displayedLedgers(context.group(), status.plainName()).values().stream()
                     .flatMap(ledger -> ledger.find(status.generation().id()).stream())
                     .map(generation -> generation.intent().desired())
                     .filter(Content::hasApplication)
@@ -107,7 +108,7 @@ record DeploymentsView(
 
     @Override
     public List<String> environments(String name) {
-        return knownEnvironments(name).stream().map(Environments::text).toList();
+        return knownEnvironments(name).stream().map(Environments::displayName).toList();
     }
 
     private OverlayException ambiguous(String name) {
@@ -116,7 +117,7 @@ record DeploymentsView(
     }
 
     /** Parses a name in the form of {@link DeploymentStatus#name}; empty if it has no valid environment. */
-    private static Optional<DeploymentKey> qualified(String name) {
+    private static Optional<DeploymentKey> parseQualified(String name) {
         try {
             return Optional.of(DeploymentKey.decode(name))
                     .filter(key -> !key.environment().isEmpty());
@@ -126,7 +127,7 @@ record DeploymentsView(
     }
 
     private static void rejectImageName(String name) {
-        if (StoredImages.isName(name)) {
+        if (StoredImages.isRepositoryName(name)) {
             throw new OverlayException("the name " + name + " is reserved for pushed images; use 'banyan image'");
         }
     }
@@ -134,11 +135,11 @@ record DeploymentsView(
     private DeploymentKey keyToChange(String name) {
         rejectImageName(name);
         if (name.contains("/")) {
-            return qualified(name)
-                    .filter(key -> isIncluded(key.environment()))
+            return parseQualified(name)
+                    .filter(key -> isInView(key.environment()))
                     .orElseThrow(() -> new OverlayException("there is no deployment named " + name
                             + chosenEnvironment
-                                    .map(one -> " in the environment " + Environments.text(one))
+                                    .map(one -> " in the environment " + Environments.displayName(one))
                                     .orElse("")));
         }
         List<String> candidates = chosenEnvironment.map(List::of).orElseGet(() -> knownEnvironments(name));
@@ -159,7 +160,7 @@ record DeploymentsView(
     private DeploymentKey keyToDeploy(String name) {
         rejectImageName(name);
         if (chosenEnvironment.isEmpty()
-                && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
+                && liveEnvironments(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
             throw ambiguous(name);
         }
         return new DeploymentKey(name, chosenEnvironment.orElse(""));
@@ -173,7 +174,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options) {
-        return result(() -> commands.plan(commands.path(source), call(keyToDeploy(name), "deploy"), options));
+        return toApiStage(() -> commands.plan(commands.path(source), call(keyToDeploy(name), "deploy"), options));
     }
 
     CompletionStage<DeploymentStatus> deploy(UploadedVersion upload, String name, DeployOptions options) {
@@ -182,7 +183,7 @@ record DeploymentsView(
     }
 
     CompletionStage<DeploymentPlan> plan(UploadedVersion upload, String name, DeployOptions options) {
-        return result(() -> commands.plan(commands.upload(upload), call(keyToDeploy(name), "deploy"), options));
+        return toApiStage(() -> commands.plan(commands.upload(upload), call(keyToDeploy(name), "deploy"), options));
     }
 
     @Override
@@ -196,7 +197,7 @@ record DeploymentsView(
     @Override
     public CompletionStage<DeploymentPlan> planPromotion(
             String name, String from, Optional<String> version, DeployOptions options) {
-        return result(() -> {
+        return toApiStage(() -> {
             DeploymentKey key = keyToDeploy(name);
             return commands.plan(origin(key, from, version), call(key, "promote"), options);
         });
@@ -207,7 +208,7 @@ record DeploymentsView(
         if (source.equals(to)) {
             throw new OverlayException("cannot promote " + to + " to itself; name two different environments");
         }
-        return commands.environment(source, version);
+        return commands.promotionOrigin(source, version);
     }
 
     @Override
@@ -237,12 +238,12 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<List<DeploymentStatus>> list() {
-        return result(() -> queries.list(key -> isIncluded(key.environment()))
+        return toApiStage(() -> queries.list(key -> isInView(key.environment()))
                 .thenApply(all ->
                         all.stream().map(status -> withNotes(status, List.of())).toList()));
     }
 
-    private boolean isIncluded(String environment) {
+    private boolean isInView(String environment) {
         return chosenEnvironment.map(environment::equals).orElse(true);
     }
 
@@ -272,10 +273,11 @@ record DeploymentsView(
 
     @Override
     public boolean isDeployed(String name) {
-        return qualified(name)
-                .map(key -> isIncluded(key.environment())
-                        && context.trusted(key).live().isPresent())
-                .orElseGet(() -> live(context.trusted(name)).stream().anyMatch(this::isIncluded));
+        return parseQualified(name)
+                .map(key -> isInView(key.environment())
+                        && context.trusted(key).liveHead().isPresent())
+                .orElseGet(
+                        () -> liveEnvironments(context.trusted(name)).stream().anyMatch(this::isInView));
     }
 
     @Override
@@ -335,7 +337,7 @@ record DeploymentsView(
     private CompletionStage<DeploymentStatus> command(
             Supplier<DeploymentKey> deployment,
             Function<DeploymentKey, CompletableFuture<OperatorCommands.Started>> command) {
-        return result(() -> {
+        return toApiStage(() -> {
             DeploymentKey key = deployment.get();
             return command.apply(key)
                     .thenCompose(started -> queries.status(key, started.generation())
@@ -344,7 +346,7 @@ record DeploymentsView(
     }
 
     private CompletionStage<DeploymentStatus> query(Supplier<CompletableFuture<DeploymentStatus>> query) {
-        return result(() -> query.get().thenApply(status -> withNotes(status, List.of())));
+        return toApiStage(() -> query.get().thenApply(status -> withNotes(status, List.of())));
     }
 
     /** Adds the notes, and a warning about the unreachable members that the status omits. */
@@ -353,7 +355,7 @@ record DeploymentsView(
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
         return copy(
                 status,
-                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachable(), listed),
+                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachableMembers(), listed),
                 status.verification());
     }
 
@@ -374,8 +376,8 @@ record DeploymentsView(
     }
 
     /** Hands a result to the application. A refused command or an invalid name becomes an {@link OverlayException}. */
-    private static <T> CompletionStage<T> result(Supplier<CompletableFuture<T>> work) {
-        return Callbacks.handOver(CompletableFuture.completedFuture(work)
+    private static <T> CompletionStage<T> toApiStage(Supplier<CompletableFuture<T>> work) {
+        return Callbacks.onCallbackThread(CompletableFuture.completedFuture(work)
                 .thenCompose(Supplier::get)
                 .exceptionallyCompose(failure -> {
                     Throwable cause = failure instanceof CompletionException && failure.getCause() != null

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.common.DeployThread;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.DeploymentFile;
 import dev.banyan.overlay.deploy.common.DownloadLog;
 import dev.banyan.overlay.deploy.common.RootRequests;
@@ -57,7 +57,7 @@ final class FollowerRunner implements Follower.Actions {
     private final RootRequests root;
     private final NeededImages images;
     private final String name;
-    private final DeployedName versions;
+    private final DeployedVersions versions;
     private final Follower follower;
     private final MemberPrograms programs;
     private final DownloadLog downloadLog = new DownloadLog();
@@ -77,7 +77,11 @@ final class FollowerRunner implements Follower.Actions {
     private volatile FollowerSnapshot published;
 
     FollowerRunner(
-            DeployContext context, RootRequests root, NeededImages images, DeployedName versions, Environments followed)
+            DeployContext context,
+            RootRequests root,
+            NeededImages images,
+            DeployedVersions versions,
+            Environments followed)
             throws IOException {
         this.context = context;
         this.root = root;
@@ -107,11 +111,12 @@ final class FollowerRunner implements Follower.Actions {
     void update(Environments followed) {
         // A deployer retains its versions for other members, even if it is not a target itself.
         retainedVersions = context.trusted(name).values().stream()
-                .flatMap(ledger -> ledger.retained().stream())
+                .flatMap(ledger -> ledger.retainedVersions().stream())
                 .toList();
         follower.update(
                 followed,
-                environment -> context.records().heads(context.group(), new DeploymentKey(name, environment)));
+                environment -> context.records()
+                        .lastGenerationsOfAuthors(context.group(), new DeploymentKey(name, environment)));
         boolean wasOnlyStored = stored.isInUse() && stored.installed().isEmpty();
         reconcile();
         if (wasOnlyStored) {
@@ -123,7 +128,7 @@ final class FollowerRunner implements Follower.Actions {
     private void deleteIfRemoved() {
         Collection<Ledger> ledgers = context.trusted(name).values();
         if (!ledgers.isEmpty()
-                && ledgers.stream().allMatch(ledger -> ledger.live().isEmpty())) {
+                && ledgers.stream().allMatch(ledger -> ledger.liveHead().isEmpty())) {
             delete(false);
         }
     }
@@ -139,9 +144,9 @@ final class FollowerRunner implements Follower.Actions {
     /** Checks that the symbolic link is correct and that the versions are present. */
     void refresh() {
         if (writeFailed) {
-            write();
+            writeStateFile();
         }
-        follower.refresh(false);
+        follower.inspectAgain(false);
         reconcile();
     }
 
@@ -149,7 +154,7 @@ final class FollowerRunner implements Follower.Actions {
     void verify() {
         if (verifyRequested.compareAndSet(false, true)) {
             context.thread().execute(() -> {
-                follower.refresh(true);
+                follower.inspectAgain(true);
                 reconcile();
                 verifyRequested.set(false);
             });
@@ -164,7 +169,7 @@ final class FollowerRunner implements Follower.Actions {
                 last.environments(),
                 last.environment(),
                 last.isTarget(),
-                last.report().with(Report.Flag.VERIFYING, isRequested).noting(programs.note()));
+                last.report().withFlagIf(Report.Flag.VERIFYING, isRequested).withNote(programs.note()));
     }
 
     /** Returns whether this member needs a transfer of the version. May be called on any thread. */
@@ -178,22 +183,22 @@ final class FollowerRunner implements Follower.Actions {
      */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         return follower.downloads()
-                .accept(content -> DeployedName.announces(header, name, content))
+                .acceptTransfer(content -> DeployedVersions.isSupplyHeaderFor(header, name, content))
                 .map(content -> {
                     context.thread().execute(this::reconcile);
                     return new VersionSupply.Arrival(
                             Optional.of(content.digest()),
                             ContentSink.NONE,
                             failure -> context.thread()
-                                    .execute(() ->
-                                            received(content, header.source().name(), failure)));
+                                    .execute(() -> onTransferEnded(
+                                            content, header.source().name(), failure)));
                 });
     }
 
-    private void received(Content content, String holder, Optional<String> failure) {
-        downloadLog.ended(
+    private void onTransferEnded(Content content, String holder, Optional<String> failure) {
+        downloadLog.downloadEnded(
                 context.nowNanos(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
-        follower.received(context.nowNanos(), content, holder, failure);
+        follower.transferEnded(context.nowNanos(), content, holder, failure);
         reconcile();
         deleteIfRemoved();
     }
@@ -208,13 +213,13 @@ final class FollowerRunner implements Follower.Actions {
     private void reconcile() {
         long nowNanos = context.nowNanos();
         long nextNanos = follower.reconcile(nowNanos);
-        store();
+        storeIfChanged();
         FollowerSnapshot snapshot = follower.snapshot(nowNanos);
         logHealth(published.report(), snapshot.report());
         published = snapshot;
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
-            context.thread().later(nextNanos - nowNanos, () -> {
+            context.thread().schedule(nextNanos - nowNanos, () -> {
                 if (wakeNanos == nextNanos) {
                     wakeNanos = TreeProtocol.NEVER;
                     reconcile();
@@ -226,28 +231,28 @@ final class FollowerRunner implements Follower.Actions {
     private void logHealth(Report before, Report after) {
         if (after.is(Report.Flag.UNHEALTHY) && !before.is(Report.Flag.UNHEALTHY)) {
             LOG.warn("{} is unhealthy: {} {}", name, after.detail(), after.output());
-        } else if (before.is(Report.Flag.UNHEALTHY) && after.state().hasPassed()) {
+        } else if (before.is(Report.Flag.UNHEALTHY) && after.state().hasPassedGate()) {
             LOG.info("{} is healthy again", name);
         }
     }
 
-    private void store() {
+    private void storeIfChanged() {
         DeploymentFile next = DeploymentFile.of(
                 stored.group(),
-                Stream.concat(retainedVersions.stream(), follower.pinned().stream())
+                Stream.concat(retainedVersions.stream(), follower.pinnedVersions().stream())
                         .distinct()
                         .toList(),
                 follower.stored());
         if (!next.equals(stored)) {
             stored = next;
-            write();
+            writeStateFile();
         }
     }
 
-    private void write() {
+    private void writeStateFile() {
         try {
             if (conflict.isEmpty()) {
-                versions.store(stored);
+                versions.storeState(stored);
             }
             writeFailed = false;
         } catch (IOException e) {
@@ -266,9 +271,9 @@ final class FollowerRunner implements Follower.Actions {
             applyInput(() -> {
                 // Pins, which protect versions from pruning, cannot be stored before a version is on disk.
                 if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
-                    write();
+                    writeStateFile();
                 }
-                follower.inspected(number, result);
+                follower.inspectionEnded(number, result);
                 if (result.presence() == Inspection.Presence.AWAITS_IMAGE) {
                     context.thread().coalesce(this, IMAGE_POLL, this::refresh);
                 }
@@ -296,8 +301,8 @@ final class FollowerRunner implements Follower.Actions {
 
     private Inspection inspection(Content content, boolean verify, boolean isFallback) {
         try {
-            Optional<String> obstacle = conflict.or(
-                            () -> Links.system().obstacle(versions.path().resolveSibling("")))
+            Optional<String> obstacle = conflict.or(() ->
+                            FileLinks.system().whyUnsupported(versions.path().resolveSibling("")))
                     .or(() -> SafeName.refusal(NameRules.current(), content.file()))
                     .or(() -> programs.refusal(content, isFallback));
             if (obstacle.isPresent()) {
@@ -326,13 +331,14 @@ final class FollowerRunner implements Follower.Actions {
     @Override
     public void request(Content content, String generation) {
         if (!content.digest().isEmpty()) {
-            root.content(DeployMessages.Want.ofDeployment(name, content, generation));
+            root.requestContent(DeployMessages.Want.ofDeployment(name, content, generation));
         }
     }
 
     @Override
-    public void permit(Permits.Request request) {
-        root.permit(request, reply -> applyInput(() -> follower.permitted(context.nowNanos(), request, reply)));
+    public void requestPermit(Permits.Request request) {
+        root.requestPermit(
+                request, reply -> applyInput(() -> follower.permitReplied(context.nowNanos(), request, reply)));
     }
 
     @Override
@@ -345,7 +351,7 @@ final class FollowerRunner implements Follower.Actions {
                     installed.detail(),
                     installed.output());
         }
-        store();
+        storeIfChanged();
     }
 
     @Override
@@ -359,19 +365,19 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     private void activated(Follower.Result result) {
-        applyInput(() -> follower.activated(context.nowNanos(), result));
+        applyInput(() -> follower.activationStepEnded(context.nowNanos(), result));
     }
 
     @Override
-    public void cancel() {
+    public void cancelHook() {
         programs.cancel();
     }
 
     @Override
     public void migrate(Intent intent, String previousVersion) {
-        store();
+        storeIfChanged();
         if (writeFailed) {
-            applyInput(() -> follower.migrated(
+            applyInput(() -> follower.migrationEnded(
                     new Follower.Result(
                             "the migration did not run, because its start cannot be recorded in " + versions.path()
                                     + ".versions",
@@ -379,35 +385,37 @@ final class FollowerRunner implements Follower.Actions {
                     true));
         } else {
             programs.migrate(
-                    intent, previousVersion, (result, isKnown) -> applyInput(() -> follower.migrated(result, isKnown)));
+                    intent,
+                    previousVersion,
+                    (result, isKnown) -> applyInput(() -> follower.migrationEnded(result, isKnown)));
         }
     }
 
     @Override
-    public void check(long number, Installed installed, Intent intent) {
+    public void checkHealth(long number, Installed installed, Intent intent) {
         Consumer<Follower.Result> report =
-                result -> applyInput(() -> follower.checked(context.nowNanos(), number, result));
+                result -> applyInput(() -> follower.healthCheckEnded(context.nowNanos(), number, result));
         programs.check(
                 installed,
                 intent,
                 result -> applyInput(() -> {
                     long nowNanos = context.nowNanos();
                     // Checks often fail while a service starts, and only the last failure is reported.
-                    if (!result.failure().isEmpty() && follower.isCheckDecisive(nowNanos)) {
-                        programs.explain(installed, intent, result, report);
+                    if (!result.failure().isEmpty() && follower.wouldReportCheckFailure(nowNanos)) {
+                        programs.addFailureOutput(installed, intent, result, report);
                     } else {
-                        follower.checked(nowNanos, number, result);
+                        follower.healthCheckEnded(nowNanos, number, result);
                     }
                 }));
     }
 
     @Override
-    public void forget(boolean deleteFiles) {
+    public void forgetDeployment(boolean deleteFiles) {
         LOG.info("the deployment of {} has been removed{}", name, deleteFiles ? "; deleting its versions" : "");
         if (deleteFiles) {
             delete(true);
         }
-        store();
+        storeIfChanged();
     }
 
     /** @param evenIfCurrent false to delete only copies that were stored but never activated, such as a deployer's */

@@ -4,7 +4,7 @@ import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.RootRequests;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.FollowerSnapshot;
@@ -50,8 +50,8 @@ final class Followers {
     private final NeededImages images;
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private final Consumer<String> listener = this::changed;
-    private final Reservations.Source reservation = this::follows;
+    private final Consumer<String> recordListener = this::changed;
+    private final Reservations.Source reservedNames = this::follows;
     private volatile boolean started;
 
     /** Confined to the {@code DeployThread}. */
@@ -61,18 +61,18 @@ final class Followers {
         this.images = images;
         this.context = context;
         this.root = root;
-        context.storage().directories().reservations().add(reservation);
+        context.storage().directories().reservations().add(reservedNames);
     }
 
     /** Starts to follow when the member has a position in the tree, and its damaged records have been replaced. */
     void start(CompletionStage<?> attached) {
-        context.records().listen(context.group(), listener);
-        if (names().isEmpty()) {
+        context.records().listen(context.group(), recordListener);
+        if (deployedNames().isEmpty()) {
             started = true;
         }
         attached.runAfterBoth(context.records().restored(), () -> {
             if (!started) {
-                context.thread().later(STARTUP_DELAY.toNanos(), () -> {
+                context.thread().schedule(STARTUP_DELAY.toNanos(), () -> {
                     started = true;
                     updateAll();
                 });
@@ -81,17 +81,17 @@ final class Followers {
     }
 
     void stop() {
-        context.storage().directories().reservations().remove(reservation);
-        context.records().unlisten(context.group(), listener);
+        context.storage().directories().reservations().remove(reservedNames);
+        context.records().unlisten(context.group(), recordListener);
     }
 
-    private List<String> names() {
+    private List<String> deployedNames() {
         return context.records().trustedNames(context.group());
     }
 
     /** Reevaluates all names, after the labels or the receive directory have changed. */
     void updateAll() {
-        names().forEach(this::changed);
+        deployedNames().forEach(this::changed);
     }
 
     private void changed(String name) {
@@ -104,11 +104,11 @@ final class Followers {
     }
 
     private void update(String name) {
-        if (!started || context.directory().isEmpty() || StoredImages.isName(name)) {
+        if (!started || context.directory().isEmpty() || StoredImages.isRepositoryName(name)) {
             return;
         }
         try {
-            DeployedName versions = context.versionsOf(name).orElseThrow();
+            DeployedVersions versions = context.versionsOf(name).orElseThrow();
             FollowerRunner runner = runners.get(name);
             if (runner == null || !runner.path().equals(versions.path())) {
                 if (runner != null) {
@@ -123,12 +123,12 @@ final class Followers {
                 runners.put(name, runner);
             }
         } catch (IOException | InvalidPathException e) {
-            if (warningBackoff.takeDue(context.nowNanos())) {
+            if (warningBackoff.shouldLog(context.nowNanos())) {
                 LOG.warn(
                         "cannot follow the deployment of {}: {}; retrying every {}",
                         name,
                         e.toString(),
-                        Durations.text(REFRESH_INTERVAL));
+                        Durations.format(REFRESH_INTERVAL));
             }
         }
         context.thread().coalesce(this, REFRESH_INTERVAL, this::refresh);
@@ -144,10 +144,10 @@ final class Followers {
     }
 
     private Environments followed(String name) {
-        return new Environments(context.records().followed(context.group(), name), this::matches);
+        return new Environments(context.records().followedLedgers(context.group(), name), this::isSelectedBy);
     }
 
-    private boolean matches(String selector) {
+    private boolean isSelectedBy(String selector) {
         return context.storage().directory().isPresent()
                 && DeployContext.matches(selector, context.host().labels());
     }
@@ -157,12 +157,12 @@ final class Followers {
         return runner != null
                 ? runner.snapshot()
                 : new FollowerSnapshot(
-                        new Environments(new TreeMap<>(), this::matches),
+                        new Environments(new TreeMap<>(), this::isSelectedBy),
                         "",
                         false,
                         context.settings()
                                 .programs(name)
-                                .describe(Report.of(
+                                .addFlagsTo(Report.of(
                                         Report.State.BEHIND,
                                         SafeName.refusal(NameRules.current(), name)
                                                 .orElse(""))));
@@ -182,7 +182,7 @@ final class Followers {
         return !followed.selecting().isEmpty()
                 || (snapshot.isTarget()
                         && !snapshot.report().is(Report.Flag.STRANDED)
-                        && followed.ledger(snapshot.environment()).live().isPresent());
+                        && followed.ledger(snapshot.environment()).liveHead().isPresent());
     }
 
     Report report(DeployMessages.Probe probe) {
@@ -203,7 +203,7 @@ final class Followers {
         if (probe.verify()
                 && isAuthorised
                 && runner != null
-                && snapshot.in(key.environment()).isPresent()) {
+                && snapshot.reportIfTargetIn(key.environment()).isPresent()) {
             runner.verify();
         }
         Report report = snapshot.respond(key.environment(), probe.selector(), probe.scope());
@@ -218,7 +218,9 @@ final class Followers {
                 : new Report(
                         Report.State.REFUSED,
                         "",
-                        snapshot.in(key.environment()).map(Report::version).orElse(""),
+                        snapshot.reportIfTargetIn(key.environment())
+                                .map(Report::version)
+                                .orElse(""),
                         "banyan.deploy.from does not name " + probe.author() + " there; add it",
                         List.of(),
                         Set.of());
@@ -261,7 +263,7 @@ final class Followers {
         Report.State state = overlaps ? Report.State.REFUSED : report.state();
         return snapshot.environments()
                 .ledger(environment)
-                .live()
+                .liveHead()
                 .filter(head -> snapshot.isTarget() || overlaps)
                 .map(head -> {
                     boolean isUnhealthy = report.is(Report.Flag.UNHEALTHY);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployThread;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
@@ -48,7 +48,7 @@ final class MemberPrograms {
     private static final Set<Integer> SIGNAL_EXIT_CODES = Set.of(129, 130, 137, 143);
 
     private final DeployContext context;
-    private final DeployedName versions;
+    private final DeployedVersions versions;
     private final NeededImages images;
     private final Follower.Programs programs;
     private final Supplier<String> environment;
@@ -56,10 +56,11 @@ final class MemberPrograms {
     private volatile String note = "";
 
     /** The most recently started hook of an activation, which {@link #cancel} ends. */
-    private @Nullable Invocation cancellable;
+    private @Nullable Invocation cancellableHook;
 
     /** @param environment supplies the environment that the member follows */
-    MemberPrograms(DeployContext context, DeployedName versions, NeededImages images, Supplier<String> environment) {
+    MemberPrograms(
+            DeployContext context, DeployedVersions versions, NeededImages images, Supplier<String> environment) {
         this.images = images;
         this.programs =
                 context.settings().programs(String.valueOf(versions.path().getFileName()));
@@ -70,7 +71,7 @@ final class MemberPrograms {
 
     private Map<String, String> variables(Content version, String previous, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
-        variables.put("BANYAN_ENVIRONMENT", Environments.text(environment.get()));
+        variables.put("BANYAN_ENVIRONMENT", Environments.displayName(environment.get()));
         // The hook gets the full version ID. The Invocation has only the ID of the files, under which the hook's
         // success is recorded.
         variables.put("BANYAN_DIGEST", version.version());
@@ -83,18 +84,18 @@ final class MemberPrograms {
         return new Invocation(
                 intent.author(),
                 versions.path(),
-                installed.content().files().version(),
+                installed.content().withoutApplication().version(),
                 variables(installed.content(), installed.previous(), installed.rollback()));
     }
 
-    private Optional<List<String>> applicationHook(String key, Content version) {
+    private Optional<List<String>> permittedVersionHook(String key, Content version) {
         return Optional.ofNullable(version.application().hooks().get(key))
                 .filter(command -> programs.runsApplicationHooks());
     }
 
     /** Returns the version's program if it has one that may run, and otherwise the one in the member's settings. Blocking. */
     private Invocation.Program program(Follower.Program program, Content version) throws IOException {
-        Optional<List<String>> own = applicationHook(Application.key(program), version);
+        Optional<List<String>> own = permittedVersionHook(Application.hookKey(program), version);
         return own.isPresent()
                 ? new Invocation.Program(own.get(), Optional.of(versions.directoryOf(version)))
                 : new Invocation.Program(
@@ -103,13 +104,13 @@ final class MemberPrograms {
 
     /**
      * Returns why the member must not activate a version, if it must not: the version has hooks that the member may not run, or file owners
-     * that it cannot apply. For {@code isFallback}, see {@link Follower.Programs#unmet}. May be called on any thread.
+     * that it cannot apply. For {@code isFallback}, see {@link Follower.Programs#skippedHooks}. May be called on any thread.
      */
     Optional<String> refusal(Content version, boolean isFallback) {
-        return Optional.of(programs.unmet(version, isFallback))
+        return Optional.of(programs.skippedHooks(version, isFallback))
                 .filter(unmet -> !unmet.isEmpty())
                 .map(unmet -> "the version has hooks ("
-                        + unmet.stream().map(Application::key).collect(Collectors.joining(", ")) + "), but "
+                        + unmet.stream().map(Application::hookKey).collect(Collectors.joining(", ")) + "), but "
                         + DeploySettings.APPLICATION_HOOKS + " does not match "
                         + versions.path().getFileName()
                         + " there; add the name and restart the node")
@@ -125,12 +126,12 @@ final class MemberPrograms {
         boolean isOverridden = !programs.runsApplicationHooks()
                 && !installed.content().application().hooks().isEmpty();
         return Stream.of(
-                        versions.hiddenNote(replaced),
+                        versions.hiddenFilesNote(replaced),
                         isOverridden
                                 ? "the hooks of banyan.receive ran instead of the version's, because "
                                         + DeploySettings.APPLICATION_HOOKS + " does not match the name"
                                 : "",
-                        replaced.map(versions::unsharedNote).orElse(""))
+                        replaced.map(versions::unsharedFilesNote).orElse(""))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -145,7 +146,7 @@ final class MemberPrograms {
                 intent.number(),
                 intent.author());
         Invocation invocation = invocation(installed, intent);
-        cancellable = invocation;
+        cancellableHook = invocation;
         // Check again: after a restart, an interrupted activation skips staging, and the settings may have changed.
         Optional<String> refusal = refusal(version, true);
         if (refusal.isPresent()) {
@@ -160,7 +161,7 @@ final class MemberPrograms {
                 try {
                     note = result.failure().isEmpty() ? note(installed, replaced) : "";
                 } finally {
-                    explain(version, invocation, result, done);
+                    addFailureOutput(version, invocation, result, done);
                 }
             });
             Path linked = versions.activate(version, intent, intent.author() + "/deployment/" + UUID.randomUUID());
@@ -171,7 +172,7 @@ final class MemberPrograms {
                         .hooks()
                         .runDeployed(
                                 installed.run(),
-                                invocation.of(program(Follower.Program.HOOK, version)),
+                                invocation.withProgram(program(Follower.Program.HOOK, version)),
                                 linked,
                                 run -> noteAndReport.accept(result("the hook", run)));
             }
@@ -181,20 +182,21 @@ final class MemberPrograms {
     void run(Follower.Program hook, Installed installed, Intent intent, Consumer<Follower.Result> done) {
         Content version = installed.content();
         Invocation invocation = invocation(installed, intent);
-        cancellable = invocation;
+        cancellableHook = invocation;
         inBackground(
                 "run a hook of",
                 done,
                 () -> run(
                         hook,
-                        invocation.of(program(hook, version)),
-                        run -> explain(version, invocation, result("the " + hook.key() + " hook", run), done)));
+                        invocation.withProgram(program(hook, version)),
+                        run -> addFailureOutput(
+                                version, invocation, result("the " + hook.key() + " hook", run), done)));
     }
 
     private void run(Follower.Program hook, Invocation invocation, Consumer<HookRun> done) {
         LOG.info("running the {} hook for {}", hook.key(), versions.path());
-        context.storage().hooks().programs().runLifecycle(invocation, run -> {
-            if (!run.worked()) {
+        context.storage().hooks().deploymentPrograms().runLifecycleHook(invocation, run -> {
+            if (!run.succeeded()) {
                 LOG.warn(
                         "the {} hook for {} failed (exit code {}): {}",
                         hook.key(),
@@ -208,7 +210,7 @@ final class MemberPrograms {
 
     void cancel() {
         LOG.info("ending the running hook for {}, which delays a switch", versions.path());
-        Objects.requireNonNull(cancellable).cancel();
+        Objects.requireNonNull(cancellableHook).cancel();
     }
 
     void check(Installed installed, Intent intent, Consumer<Follower.Result> done) {
@@ -218,31 +220,32 @@ final class MemberPrograms {
                 done,
                 () -> context.storage()
                         .hooks()
-                        .programs()
-                        .check(
-                                invocation.of(program(Follower.Program.HEALTH_CHECK, installed.content())),
+                        .deploymentPrograms()
+                        .runHealthCheck(
+                                invocation.withProgram(program(Follower.Program.HEALTH_CHECK, installed.content())),
                                 run -> done.accept(result("the health check", run))));
     }
 
     /** Adds the output of the version's {@code failure-output} hook, if it has one, to a failed health check. */
-    void explain(Installed installed, Intent intent, Follower.Result result, Consumer<Follower.Result> done) {
-        explain(installed.content(), invocation(installed, intent), result, done);
+    void addFailureOutput(Installed installed, Intent intent, Follower.Result result, Consumer<Follower.Result> done) {
+        addFailureOutput(installed.content(), invocation(installed, intent), result, done);
     }
 
-    private void explain(Content version, Invocation failed, Follower.Result result, Consumer<Follower.Result> done) {
+    private void addFailureOutput(
+            Content version, Invocation failed, Follower.Result result, Consumer<Follower.Result> done) {
         List<String> command =
-                applicationHook(Application.FAILURE_OUTPUT, version).orElse(null);
+                permittedVersionHook(Application.FAILURE_OUTPUT, version).orElse(null);
         if (command == null || result.failure().isEmpty() || failed.isCancelled()) {
             done.accept(result);
             return;
         }
         inBackground("explain the failure of", ignored -> done.accept(result), () -> {
             Invocation invocation =
-                    failed.of(new Invocation.Program(command, Optional.of(versions.directoryOf(version))));
-            context.storage().hooks().programs().explain(invocation, run -> {
+                    failed.withProgram(new Invocation.Program(command, Optional.of(versions.directoryOf(version))));
+            context.storage().hooks().deploymentPrograms().runFailureOutput(invocation, run -> {
                 // Without an exit code, the last line says why the program did not start or finish.
                 List<String> log = run.exitCode() < 0 ? run.output() : invocation.output();
-                done.accept(new Follower.Result(result.failure(), FailureOutput.join(result.output(), log)));
+                done.accept(new Follower.Result(result.failure(), FailureOutput.appendLogTail(result.output(), log)));
             });
         });
     }
@@ -254,11 +257,14 @@ final class MemberPrograms {
         inBackground("prepare the migration of", failure -> done.accept(failure, true), () -> {
             variables.put("BANYAN_PATH", versions.prepare(version, intent).toString());
             Invocation invocation = new Invocation(
-                    intent.author(), versions.path(), version.files().version(), variables);
+                    intent.author(),
+                    versions.path(),
+                    version.withoutApplication().version(),
+                    variables);
             run(
                     Follower.Program.BEFORE_ROLLOUT,
-                    invocation.of(program(Follower.Program.BEFORE_ROLLOUT, version)),
-                    run -> explain(
+                    invocation.withProgram(program(Follower.Program.BEFORE_ROLLOUT, version)),
+                    run -> addFailureOutput(
                             version,
                             invocation,
                             result("the migration", run),
@@ -284,7 +290,7 @@ final class MemberPrograms {
     }
 
     private static Follower.Result result(String program, HookRun run) {
-        return run.worked()
+        return run.succeeded()
                 ? Follower.Result.OK
                 : new Follower.Result(
                         program + " failed" + (run.exitCode() < 0 ? "" : " with exit code " + run.exitCode()),

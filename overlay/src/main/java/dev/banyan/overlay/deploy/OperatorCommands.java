@@ -68,7 +68,7 @@ final class OperatorCommands {
      *
      * @param selector as given or inherited, and restricted to the members that the client may affect
      */
-    record Request(CommandCall call, String selector, Inheritance inheritance, Survey survey) {
+    record Request(CommandCall call, String selector, OptionInheritance inheritance, Survey survey) {
         DeploymentKey key() {
             return call.key();
         }
@@ -108,7 +108,7 @@ final class OperatorCommands {
                 remote.requireTurn(call);
             }
         };
-        return remote.once(
+        return remote.executeOnce(
                 call,
                 () -> request(call, options, requireTurn)
                         .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
@@ -139,15 +139,15 @@ final class OperatorCommands {
                                     key.name(),
                                     build.content().version(),
                                     build.contentBytes(),
-                                    WavePlanner.all(request.strategy(), survey.running(build.content())),
+                                    WavePlanner.allWaves(request.strategy(), survey.withHookFlagsOf(build.content())),
                                     targets.stream()
                                             .filter(member -> !holders.contains(member))
                                             .toList(),
                                     offline,
-                                    survey.in(Report.State.REFUSED),
+                                    survey.membersIn(Report.State.REFUSED),
                                     UnreachableNote.CATCH_UP.appendTo(
                                             notes(request, build),
-                                            context.host().unreachable(),
+                                            context.host().unreachableMembers(),
                                             offline)));
                 }));
     }
@@ -155,8 +155,8 @@ final class OperatorCommands {
     private Generation generation(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
         // A push may have expired an image while the build was read.
-        choice(request).requireImages(build.content().application());
-        commands.ledger().live().ifPresent(request.call()::requireWithinLimit);
+        applicationChoice(request).requireImagesPushed(build.content().application());
+        commands.ledger().liveHead().ifPresent(request.call()::requireWithinLimit);
         DeployOptions options = request.options();
         return commands.deploy(
                 request.call().stamp(build.message()),
@@ -166,7 +166,7 @@ final class OperatorCommands {
                 options.supersede());
     }
 
-    private ApplicationChoice choice(Request request) {
+    private ApplicationChoice applicationChoice(Request request) {
         return new ApplicationChoice(
                 request.key(),
                 request.selector(),
@@ -184,7 +184,7 @@ final class OperatorCommands {
     private List<String> notes(Request request, Build build) {
         Commands commands = commands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
-        commands.selection(request.selector()).change().ifPresent(notes::add);
+        commands.selection(request.selector()).describeChange().ifPresent(notes::add);
         request.inheritance().note(request.selector()).ifPresent(notes::add);
         List<String> before = commands.sharing(List.of(), List.of()).shared();
         Sharing.minus(request.options().unshared(), before)
@@ -196,7 +196,7 @@ final class OperatorCommands {
             notes.add("still shared, until --unshare names them: " + String.join(", ", inherited));
         }
         List<String> added = named.stream()
-                .filter(path -> before.stream().noneMatch(outer -> Sharing.contains(outer, path)))
+                .filter(path -> before.stream().noneMatch(outer -> Sharing.isSameOrAncestor(outer, path)))
                 .toList();
         if (!added.isEmpty()) {
             notes.add("newly shared: " + String.join(", ", added)
@@ -217,17 +217,17 @@ final class OperatorCommands {
         if (options.manualPromotion() && options.canary() == 0) {
             throw new OverlayException("manual promotion requires a canary; add --canary 1");
         }
-        List<String> both = Sharing.minus(options.shared(), Sharing.minus(options.shared(), options.unshared()));
-        if (!both.isEmpty()) {
+        List<String> conflicting = Sharing.minus(options.shared(), Sharing.minus(options.shared(), options.unshared()));
+        if (!conflicting.isEmpty()) {
             throw new OverlayException(
-                    both.get(0) + " is listed as shared and as unshared; remove it from one of the lists");
+                    conflicting.get(0) + " is listed as shared and as unshared; remove it from one of the lists");
         }
         Ledger ledger = context.trusted(key);
-        ledger.live().ifPresent(call::requireWithinLimit);
-        Optional<String> named = options.selector().map(selector -> call.bounded(selector.toString()));
+        ledger.liveHead().ifPresent(call::requireWithinLimit);
+        Optional<String> named = options.selector().map(selector -> call.restrictToLimit(selector.toString()));
         requireTurn.run();
-        Inheritance inheritance = new Inheritance(key, ledger, options);
-        String selector = named.orElseGet(() -> call.bounded(
+        OptionInheritance inheritance = new OptionInheritance(key, ledger, options);
+        String selector = named.orElseGet(() -> call.restrictToLimit(
                 inheritance.selector(call.limit(), !context.trusted(key.name()).isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireTurn.run();
@@ -240,7 +240,7 @@ final class OperatorCommands {
     }
 
     Origin path(Path path) {
-        return originReading(
+        return originThatReads(
                 path,
                 (name, options) -> DeploySource.open(
                         path,
@@ -250,21 +250,21 @@ final class OperatorCommands {
     }
 
     Origin upload(UploadedVersion upload) {
-        return originReading(
+        return originThatReads(
                 upload.stream().path(),
-                (name, options) -> DeploySource.of(upload, options.directory(), options.shared()));
+                (name, options) -> DeploySource.ofUpload(upload, options.directory(), options.shared()));
     }
 
-    private Origin originReading(Path shown, DeploySource.Opener opener) {
+    private Origin originThatReads(Path displayPath, DeploySource.Opener opener) {
         return (request, isDryRun) -> CompletableFuture.supplyAsync(
-                        () -> read(shown, opener, request, isDryRun), Callbacks.POOL)
+                        () -> read(displayPath, opener, request, isDryRun), Callbacks.POOL)
                 .thenCompose(build ->
                         isDryRun ? CompletableFuture.completedFuture(build) : obtainPatchBase(request.key(), build));
     }
 
     private CompletableFuture<Build> obtainPatchBase(DeploymentKey key, Build build) {
         return context.trusted(key)
-                .live()
+                .liveHead()
                 .filter(head -> build.content().streamBytes() >= TransferHeader.REUSE_BYTES_MIN)
                 .flatMap(head -> (head.phase() == Progress.Phase.COMPLETE
                                 ? Optional.of(head.intent().desired())
@@ -277,7 +277,7 @@ final class OperatorCommands {
     private Build read(Path path, DeploySource.Opener opener, Request request, boolean isDryRun) {
         String name = request.key().name();
         DeployOptions options = request.options();
-        ApplicationChoice choice = choice(request);
+        ApplicationChoice choice = applicationChoice(request);
         Application application = choice.ofBuild(options);
         DirectoryOptions directory =
                 options.directory().withKeepVersions(request.strategy().keepVersions());
@@ -286,12 +286,12 @@ final class OperatorCommands {
                 throw new OverlayException(
                         "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
             }
-            source.requireParents(commands(request.key(), request.survey())
+            source.requireSharedPathParents(commands(request.key(), request.survey())
                     .sharing(options.shared(), options.unshared())
                     .shared());
             source.startFingerprint();
             Content content = isDryRun
-                    ? source.identify()
+                    ? source.computeContent()
                     : source.store(
                             context.storage().directories(),
                             directory(name),
@@ -316,9 +316,9 @@ final class OperatorCommands {
     }
 
     /** Returns the origin of a promotion: a stable version of another environment, which members supply. */
-    Origin environment(DeploymentKey from, Optional<String> version) {
+    Origin promotionOrigin(DeploymentKey from, Optional<String> version) {
         return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
-            Assignment tested = commands(from, survey).promoted(version);
+            Assignment tested = commands(from, survey).versionToPromote(version);
             DeployOptions options = request.options();
             Content content = tested.content();
             if (!content.file().isEmpty() && !options.shared().isEmpty()) {
@@ -329,14 +329,15 @@ final class OperatorCommands {
                     .share(options.shared())
                     .shared();
             Build build = new Build(
-                    content.withShared(shared).with(choice(request).ofPromoted(content.application(), options)),
+                    content.withShared(shared)
+                            .with(applicationChoice(request).ofPromoted(content.application(), options)),
                     tested.fingerprint(),
                     content.streamBytes(),
                     options.message().isEmpty()
-                            ? "promoted from " + Environments.text(from.environment())
+                            ? "promoted from " + Environments.displayName(from.environment())
                             : options.message(),
                     List.of());
-            return requireHolder(from, content).thenApply(held -> build);
+            return requireAnyHolder(from, content).thenApply(held -> build);
         });
     }
 
@@ -348,7 +349,7 @@ final class OperatorCommands {
                         .collect(Collectors.toSet()));
     }
 
-    private CompletionStage<Void> requireHolder(DeploymentKey key, Content content) {
+    private CompletionStage<Void> requireAnyHolder(DeploymentKey key, Content content) {
         return holders(key, content).thenAccept(holders -> {
             if (holders.isEmpty()) {
                 throw new OverlayException("no member that responds has version "
@@ -358,7 +359,7 @@ final class OperatorCommands {
     }
 
     CompletableFuture<Started> execute(CommandCall call, Function<Commands, Generation> command) {
-        return remote.once(
+        return remote.executeOnce(
                 call,
                 () -> surveyHead(call.key())
                         .thenCompose(survey -> execute(call, survey, commands -> {
@@ -378,7 +379,7 @@ final class OperatorCommands {
         DeploymentKey key = call.key();
         return context.thread().call(Duration.ZERO, () -> {
             Commands commands = commands(key, survey);
-            Generation generation = call.complete(commands.ledger(), command.apply(commands));
+            Generation generation = call.applyRequester(commands.ledger(), command.apply(commands));
             if (commands.ledger().head().filter(generation::equals).isEmpty()) {
                 rollouts.start(key, generation);
             }
@@ -391,7 +392,7 @@ final class OperatorCommands {
         DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(
                 options.version(),
-                options.selector().map(scope -> call.bounded(scope.toString())),
+                options.selector().map(scope -> call.restrictToLimit(scope.toString())),
                 options.immediate());
         Function<Commands, Generation> command = commands -> {
             requirePermitted(call, commands);
@@ -403,14 +404,14 @@ final class OperatorCommands {
             }
             return planned;
         };
-        return remote.once(
+        return remote.executeOnce(
                 call,
                 () -> surveyHead(key, request.scope()).thenCompose(survey -> {
                     Commands commands = commands(key, survey);
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();
                     Content target = planned.intent().desired();
-                    boolean isPinned = planned.id().equals(head.id())
+                    boolean isTargetPinned = planned.id().equals(head.id())
                             || head.intent().stable().filter(target::equals).isPresent();
                     List<String> notes = new ArrayList<>();
                     if (request.version().isEmpty() && head.reverts()) {
@@ -432,7 +433,9 @@ final class OperatorCommands {
                                                 || head.reverts()
                                                 || !head.phase().isFinal()));
                     }
-                    return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+                    return (isTargetPinned
+                                    ? CompletableFuture.<Void>completedFuture(null)
+                                    : requireAnyHolder(key, target))
                             .thenCompose(held -> execute(call, survey, command))
                             .thenApply(generation -> new Started(generation.id(), notes));
                 }));
@@ -443,7 +446,7 @@ final class OperatorCommands {
         return ledger.generations().stream()
                         .takeWhile(Generation::reverts)
                         .anyMatch(earlier ->
-                                !Selectors.contradict(earlier.intent().scope(), scope.orElse("")))
+                                !Selectors.areDisjoint(earlier.intent().scope(), scope.orElse("")))
                 && !ledger.with(planned).stable().equals(ledger.stable());
     }
 
@@ -460,7 +463,7 @@ final class OperatorCommands {
      * unfinished rollback is noticed.
      */
     private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {
-        return context.displayed(key)
+        return context.displayedLedger(key)
                 .head()
                 .map(head -> surveys.ask(new DeployMessages.Probe(
                         key, context.self(), selector.orElse(head.selector()), false, head.revertedScope())))

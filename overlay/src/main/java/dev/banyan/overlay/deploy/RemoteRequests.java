@@ -31,7 +31,7 @@ final class RemoteRequests {
     }
 
     /** Executes a command, unless the same request is executing or has succeeded. */
-    CompletableFuture<OperatorCommands.Started> once(
+    CompletableFuture<OperatorCommands.Started> executeOnce(
             CommandCall call, Supplier<CompletableFuture<OperatorCommands.Started>> command) {
         if (!call.isRemote()) {
             return command.get();
@@ -52,7 +52,7 @@ final class RemoteRequests {
         var unused = CompletableFuture.completedFuture(command)
                 .thenCompose(Supplier::get)
                 .whenComplete((started, failure) -> {
-                    ended(key, id, failure);
+                    requestEnded(key, id, failure);
                     if (failure == null) {
                         result.complete(started);
                     } else {
@@ -62,7 +62,7 @@ final class RemoteRequests {
         return result.copy();
     }
 
-    private synchronized void ended(DeploymentKey key, String id, @Nullable Throwable failure) {
+    private synchronized void requestEnded(DeploymentKey key, String id, @Nullable Throwable failure) {
         if (failure != null) {
             results.remove(id);
         }
@@ -73,11 +73,11 @@ final class RemoteRequests {
         queues.values().removeIf(one -> one.isEmpty(context.nowNanos()));
     }
 
-    /** Throws {@link DeploymentBusyException} unless the deployment may start now. Call it only from a command passed to {@link #once}. */
+    /** Throws {@link DeploymentBusyException} unless the deployment may start now. Call it only from a command passed to {@link #executeOnce}. */
     synchronized void requireTurn(CommandCall call) {
         DeploymentKey key = call.key();
         Optional<Generation> running =
-                context.trusted(key).live().filter(head -> head.phase().isDriven());
+                context.trusted(key).liveHead().filter(head -> head.phase().isAdvancing());
         int ahead = queues.computeIfAbsent(key, any -> new RequestQueue())
                 .poll(context.nowNanos(), call.requestId(), running.isPresent());
         if (running.isPresent() || ahead > 0) {

@@ -137,7 +137,7 @@ public enum RolloutOption {
     }
 
     /** The value of an omitted option. Relaxed failure limits are not inherited: one emergency must not weaken later deployments. */
-    long inherit(long last, long byDefault) {
+    long inheritedValue(long last, long byDefault) {
         return switch (this) {
             case MAX_FAILURES -> byDefault;
             case MIN_REACHABLE -> Math.max(last, byDefault);
@@ -146,7 +146,7 @@ public enum RolloutOption {
     }
 
     /** The option with a value, as an operator types it. */
-    String argument(long value) {
+    String asArgument(long value) {
         return "--" + key
                 + switch (type) {
                     case COUNT, AMOUNT -> " " + value;

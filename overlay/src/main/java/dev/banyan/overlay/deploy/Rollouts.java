@@ -41,14 +41,14 @@ final class Rollouts {
     /** The number of takeovers that are kept for the event log. */
     private static final int TAKEOVERS_MAX = 64;
 
-    private record Run(DeploymentKey key, Generation started, Driver driver) {}
+    private record DrivenRollout(DeploymentKey key, Generation started, Driver driver) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
-    private final Map<DeploymentKey, Run> runs = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, DrivenRollout> runs = new ConcurrentHashMap<>();
     private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
 
-    private final Consumer<String> listener = this::changed;
+    private final Consumer<String> recordsListener = this::recordsChanged;
     private volatile boolean started;
     private volatile List<RolloutTakeover> takeovers = List.of();
 
@@ -62,16 +62,16 @@ final class Rollouts {
      * be called on any thread.
      */
     void watch(CompletionStage<?> attached) {
-        context.records().listen(context.group(), listener);
+        context.records().listen(context.group(), recordsListener);
         attached.runAfterBoth(context.records().restored(), () -> {
             started = true;
-            context.records().trustedNames(context.group()).forEach(this::changed);
+            context.records().trustedNames(context.group()).forEach(this::recordsChanged);
         });
     }
 
     /** May be called on any thread. */
     void stop() {
-        context.records().unlisten(context.group(), listener);
+        context.records().unlisten(context.group(), recordsListener);
     }
 
     /** May be called on any thread. */
@@ -86,11 +86,12 @@ final class Rollouts {
 
     /** Writes a generation to this node's record, and starts to drive its rollout if the rollout needs a driver. */
     void start(DeploymentKey key, Generation generation) {
-        Run previous = runs.get(key);
+        DrivenRollout previous = runs.get(key);
         // Start driving before the record is written, so that no survey finds the rollout without a driver.
-        Optional<Run> run = generation.phase().isWatched() ? Optional.of(drive(key, generation)) : Optional.empty();
+        Optional<DrivenRollout> run =
+                generation.phase().needsDriver() ? Optional.of(startDriving(key, generation)) : Optional.empty();
         try {
-            write(key, generation);
+            writeGeneration(key, generation);
         } catch (RuntimeException e) {
             // The command has failed, so the rollout that it would have superseded continues.
             run.ifPresent(failed -> runs.compute(key, (same, current) -> previous));
@@ -98,8 +99,8 @@ final class Rollouts {
         }
     }
 
-    private Run drive(DeploymentKey key, Generation generation) {
-        Run run = new Run(key, generation, new Driver(deployers()));
+    private DrivenRollout startDriving(DeploymentKey key, Generation generation) {
+        DrivenRollout run = new DrivenRollout(key, generation, new Driver(deployers()));
         runs.put(key, run);
         standbys.remove(key);
         context.thread().execute(() -> poll(run));
@@ -110,7 +111,7 @@ final class Rollouts {
         return Set.copyOf(context.settings().from());
     }
 
-    private void write(DeploymentKey key, Generation generation) {
+    private void writeGeneration(DeploymentKey key, Generation generation) {
         context.records().write(context.group(), key, context.trusted(key).with(generation));
         Progress progress = generation.progress();
         LOG.info(
@@ -122,45 +123,45 @@ final class Rollouts {
                 progress.failures().size());
     }
 
-    private Optional<Generation> headIfStillDriven(Run run) {
+    private Optional<Generation> headIfStillDriven(DrivenRollout run) {
         return context.trusted(run.key())
                 .head()
-                .filter(head -> run.equals(runs.get(run.key())) && head.isDrivenAs(run.started()));
+                .filter(head -> run.equals(runs.get(run.key())) && head.hasSameDriverAs(run.started()));
     }
 
-    private void poll(Run run) {
+    private void poll(DrivenRollout run) {
         Generation head = headIfStillDriven(run).orElse(null);
         if (head == null) {
             if (runs.remove(run.key(), run)) {
-                reportSuccessor(run);
+                reportIfTakenOver(run);
             }
-            standBy(run.key(), false);
+            startStandbyIfNeeded(run.key(), false);
             return;
         }
         long askedNanos = System.nanoTime();
         var unused = surveys.ask(MemberSurveys.probe(run.key(), head, false))
                 .thenAcceptAsync(
                         survey -> headIfStillDriven(run)
-                                .filter(now -> isFresh(askedNanos))
-                                .ifPresent(now -> run.driver()
-                                        .step(context.nowNanos(), now, survey)
-                                        .ifPresent(next -> write(run.key(), now.with(next)))),
+                                .filter(currentHead -> isFresh(askedNanos))
+                                .ifPresent(currentHead -> run.driver()
+                                        .step(context.nowNanos(), currentHead, survey)
+                                        .ifPresent(next -> writeGeneration(run.key(), currentHead.with(next)))),
                         context.thread())
                 .whenCompleteAsync(
                         (done, failure) -> {
                             if (failure == null) {
                                 context.thread()
-                                        .later(
+                                        .schedule(
                                                 MemberSurveys.interval(context.host())
                                                                 .toNanos()
-                                                        * (head.phase().isDriven() ? 1 : HELD_SLOWDOWN),
+                                                        * (head.phase().isAdvancing() ? 1 : HELD_SLOWDOWN),
                                                 () -> poll(run));
                             } else if (runs.remove(run.key(), run)) {
                                 LOG.error(
                                         "cannot drive the rollout of {}; another deployer takes over, or this node tries again",
                                         run.key(),
                                         failure);
-                                standBy(run.key(), true);
+                                startStandbyIfNeeded(run.key(), true);
                             }
                         },
                         context.thread());
@@ -174,30 +175,30 @@ final class Rollouts {
         return System.nanoTime() - askedNanos < Standby.TAKEOVER_DELAY.toNanos();
     }
 
-    private void reportSuccessor(Run run) {
+    private void reportIfTakenOver(DrivenRollout run) {
         context.trusted(run.key())
                 .find(run.started().id())
-                .filter(now -> now.progress().turn().isTakeover()
-                        && !now.progress().turn().driver().equals(context.self()))
-                .ifPresent(now -> reportTakeover(run.key(), now, context.self()));
+                .filter(currentHead -> currentHead.progress().turn().isTakeover()
+                        && !currentHead.progress().turn().driver().equals(context.self()))
+                .ifPresent(currentHead -> reportTakeover(run.key(), currentHead, context.self()));
     }
 
-    private void reportTakeover(DeploymentKey key, Generation generation, String former) {
+    private void reportTakeover(DeploymentKey key, Generation generation, String formerDriver) {
         String driver = generation.progress().turn().driver();
         long number = generation.intent().number();
-        if (driver.equals(former)) {
+        if (driver.equals(formerDriver)) {
             LOG.info("{} has resumed generation {} of {}", driver, number, key);
         } else {
-            LOG.warn("{} has taken over generation {} of {} from {}", driver, number, key, former);
+            LOG.warn("{} has taken over generation {} of {} from {}", driver, number, key, formerDriver);
         }
         takeovers = Stream.concat(
                         takeovers.stream(),
-                        Stream.of(new RolloutTakeover(Instant.now(), key.encoded(), number, former, driver)))
+                        Stream.of(new RolloutTakeover(Instant.now(), key.encoded(), number, formerDriver, driver)))
                 .skip(takeovers.size() == TAKEOVERS_MAX ? 1 : 0)
                 .toList();
     }
 
-    private void changed(String name) {
+    private void recordsChanged(String name) {
         if (started && context.records().isDeployer()) {
             context.thread()
                     .coalesce(
@@ -205,26 +206,27 @@ final class Rollouts {
                             Duration.ZERO,
                             () -> context.trusted(name)
                                     .keySet()
-                                    .forEach(environment -> standBy(new DeploymentKey(name, environment), false)));
+                                    .forEach(environment ->
+                                            startStandbyIfNeeded(new DeploymentKey(name, environment), false)));
         }
     }
 
-    private Optional<Generation> unfinished(DeploymentKey key) {
-        return context.trusted(key).live().filter(head -> head.phase().isWatched());
+    private Optional<Generation> unfinishedHead(DeploymentKey key) {
+        return context.trusted(key).liveHead().filter(head -> head.phase().needsDriver());
     }
 
-    private void standBy(DeploymentKey key, boolean hasFailed) {
-        Generation head = unfinished(key).orElse(null);
+    private void startStandbyIfNeeded(DeploymentKey key, boolean hasFailedToDrive) {
+        Generation head = unfinishedHead(key).orElse(null);
         if (head != null && !drives(key) && !standbys.containsKey(key)) {
-            Standby standby = new Standby(context.self(), deployers(), hasFailed);
+            Standby standby = new Standby(context.self(), deployers(), hasFailedToDrive);
             standbys.put(key, standby);
             boolean isOwn = head.progress().turn().driver().equals(context.self());
-            context.thread().later(isOwn ? 0 : Standby.INTERVAL.toNanos(), () -> poll(key, standby));
+            context.thread().schedule(isOwn ? 0 : Standby.INTERVAL.toNanos(), () -> poll(key, standby));
         }
     }
 
     private void poll(DeploymentKey key, Standby standby) {
-        Generation head = unfinished(key).orElse(null);
+        Generation head = unfinishedHead(key).orElse(null);
         if (head == null || !standby.equals(standbys.get(key))) {
             standbys.remove(key, standby);
             return;
@@ -232,27 +234,27 @@ final class Rollouts {
         long askedNanos = System.nanoTime();
         var unused = survey(key, head)
                 .thenAcceptAsync(
-                        survey -> unfinished(key)
-                                .filter(now -> standby.equals(standbys.get(key))
-                                        && Position.of(now).equals(Position.of(head))
+                        survey -> unfinishedHead(key)
+                                .filter(currentHead -> standby.equals(standbys.get(key))
+                                        && Position.of(currentHead).equals(Position.of(head))
                                         && isFresh(askedNanos))
-                                .flatMap(now -> standby.step(context.nowNanos(), now, survey))
+                                .flatMap(currentHead -> standby.step(context.nowNanos(), currentHead, survey))
                                 .ifPresent(next -> takeOver(key, head, next)),
                         context.thread())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         LOG.debug("cannot survey the members about {}", key, failure);
                     }
-                    context.thread().later(Standby.INTERVAL.toNanos(), () -> poll(key, standby));
+                    context.thread().schedule(Standby.INTERVAL.toNanos(), () -> poll(key, standby));
                 });
     }
 
     /** Queries the driver first, and all members only if the driver does not confirm that it drives. */
     private CompletableFuture<Survey> survey(DeploymentKey key, Generation head) {
         String driver = head.progress().turn().driver();
-        DeployMessages.Probe probe = MemberSurveys.probe(key, head, false).from(context.self());
+        DeployMessages.Probe probe = MemberSurveys.probe(key, head, false).withAuthor(context.self());
         return surveys.askOnly(List.of(driver), probe)
-                .thenCompose(answer -> answer.filter(survey -> survey.is(driver, Report.Flag.DRIVES))
+                .thenCompose(answer -> answer.filter(survey -> survey.hasFlag(driver, Report.Flag.DRIVES))
                         .map(CompletableFuture::completedFuture)
                         .orElseGet(() -> surveys.ask(probe)));
     }
@@ -260,7 +262,7 @@ final class Rollouts {
     private void takeOver(DeploymentKey key, Generation head, Generation next) {
         try {
             if (next.equals(head)) {
-                drive(key, head);
+                startDriving(key, head);
             } else {
                 start(key, next);
             }
@@ -268,7 +270,7 @@ final class Rollouts {
         } catch (RuntimeException e) {
             LOG.error("cannot take over the rollout of {}; another deployer does, or this node tries again", key, e);
             standbys.remove(key);
-            standBy(key, true);
+            startStandbyIfNeeded(key, true);
         }
     }
 }

@@ -25,11 +25,11 @@ final class StatusQueries {
     /** The maximum number of deployments for which the time of the last change is remembered. */
     private static final int CHANGES_MAX = 1000;
 
-    private record Change(String token, long sinceNanos) {}
+    private record HeadChange(String token, long sinceNanos) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
-    private final Map<DeploymentKey, Change> changes = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, HeadChange> lastHeadChanges = new ConcurrentHashMap<>();
 
     StatusQueries(DeployContext context, MemberSurveys surveys) {
         this.context = context;
@@ -38,7 +38,7 @@ final class StatusQueries {
 
     /** Returns the ledger to display, or throws {@link OverlayException} if it is empty. */
     Ledger ledger(DeploymentKey key) {
-        Ledger ledger = context.displayed(key);
+        Ledger ledger = context.displayedLedger(key);
         if (ledger.head().isEmpty()) {
             throw new OverlayException("there is no deployment named " + key + "; 'banyan deployment list' lists them");
         }
@@ -55,7 +55,7 @@ final class StatusQueries {
             return surveys.ask(probe)
                     .thenCompose(survey -> !survey.silent().isEmpty()
                                     && view(key, survey).status().finished()
-                            ? surveys.withLateMembers(probe, survey)
+                            ? surveys.awaitLateMembers(probe, survey)
                             : CompletableFuture.completedFuture(survey))
                     .thenCompose(survey -> probe.equals(probe(key, false))
                             ? CompletableFuture.completedFuture(
@@ -64,26 +64,30 @@ final class StatusQueries {
         });
     }
 
-    CompletableFuture<DeploymentStatus> status(DeploymentKey key, String id) {
+    CompletableFuture<DeploymentStatus> status(DeploymentKey key, String generationId) {
         return status(key).thenApply(current -> {
-            if (current.generation().id().equals(id)) {
+            if (current.generation().id().equals(generationId)) {
                 return current;
             }
             Ledger ledger = ledger(key);
-            return StatusView.past(
+            return StatusView.pastStatus(
                     key,
                     ledger,
-                    ledger.find(id)
-                            .orElseThrow(() ->
-                                    new OverlayException("generation " + id + " is not in the history of " + key)));
+                    ledger.find(generationId)
+                            .orElseThrow(() -> new OverlayException(
+                                    "generation " + generationId + " is not in the history of " + key)));
         });
     }
 
-    CompletableFuture<List<DeploymentStatus>> list(Predicate<DeploymentKey> which) {
+    CompletableFuture<List<DeploymentStatus>> list(Predicate<DeploymentKey> keyFilter) {
         List<DeployMessages.Probe> probes = context.records().displayedKeys(context.group()).stream()
-                .filter(which)
+                .filter(keyFilter)
                 .flatMap(key ->
-                        context.displayed(key).live().map(head -> MemberSurveys.probe(key, head, false)).stream())
+                        context
+                                .displayedLedger(key)
+                                .liveHead()
+                                .map(head -> MemberSurveys.probe(key, head, false))
+                                .stream())
                 .toList();
         CompletableFuture<List<DeploymentStatus>> all = CompletableFuture.completedFuture(List.of());
         for (int from = 0; from < probes.size(); from += DeployMessages.PROBES_MAX) {
@@ -106,12 +110,12 @@ final class StatusQueries {
         Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
         long nowNanos = context.nowNanos();
-        if (changes.size() > CHANGES_MAX) {
-            changes.clear();
+        if (lastHeadChanges.size() > CHANGES_MAX) {
+            lastHeadChanges.clear();
         }
-        Change change = changes.merge(
+        HeadChange change = lastHeadChanges.merge(
                 key,
-                new Change(token, nowNanos),
+                new HeadChange(token, nowNanos),
                 (known, fresh) -> known.token().equals(token) ? known : fresh);
         return StatusView.of(key, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE_TIMEOUT.toNanos());
     }
@@ -120,24 +124,25 @@ final class StatusQueries {
         Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
                 .thenCompose(known -> surveys.ask(probe(key, true)))
-                .thenAccept(responses -> verification.requested(relativeToHead(key, responses)))
-                .thenCompose(started -> poll(() -> advance(key, verification), Optional::isPresent))
+                .thenAccept(responses -> verification.recordResponses(relativeToHead(key, responses)))
+                .thenCompose(started -> poll(() -> advanceVerification(key, verification), Optional::isPresent))
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
     }
 
     /** Surveys the members, and repeats the verification request for members that have missed it. Returns the survey if it is final. */
-    private CompletableFuture<Optional<Survey>> advance(DeploymentKey key, Verification verification) {
+    private CompletableFuture<Optional<Survey>> advanceVerification(DeploymentKey key, Verification verification) {
         return surveys.ask(probe(key, false))
-                .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey))
+                .thenCompose(survey -> surveys.awaitLateMembers(probe(key, false), survey))
                 .thenApply(survey -> relativeToHead(key, survey))
                 .thenCompose(survey -> {
                     long nowNanos = context.nowNanos();
                     if (verification.isFinished(nowNanos, survey)) {
-                        return CompletableFuture.completedFuture(Optional.of(verification.result(survey)));
+                        return CompletableFuture.completedFuture(
+                                Optional.of(verification.withUnverifiedAsSilent(survey)));
                     }
-                    return surveys.askOnly(verification.due(nowNanos, survey), probe(key, true))
+                    return surveys.askOnly(verification.membersToAskAgain(nowNanos, survey), probe(key, true))
                             .thenApply(responses -> {
-                                responses.ifPresent(some -> verification.requested(relativeToHead(key, some)));
+                                responses.ifPresent(some -> verification.recordResponses(relativeToHead(key, some)));
                                 return Optional.empty();
                             });
                 });

@@ -43,19 +43,19 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         boolean isSettled = survey.reports().values().stream().noneMatch(this::isUnsettled);
         DeploymentState state = state(ledger, head);
         String reason = reason(head);
-        if (head.phase().isDriven() && survey.isOutdated()) {
+        if (head.phase().isAdvancing() && survey.isOutdated()) {
             reason =
                     "the members know a later state; if this persists, list all deployers in banyan.deploy.from on this node";
-        } else if (head.phase().isDriven() && !isDriven()) {
+        } else if (head.phase().isAdvancing() && !isDriverActive()) {
             state = DeploymentState.PAUSED;
             reason = "its driver " + head.progress().turn().driver() + " has stopped or does not respond";
         } else if (head.reverts() && !isSettled) {
             state = DeploymentState.ROLLING_BACK;
-        } else if (head.phase() == Progress.Phase.HELD && !isDriven()) {
+        } else if (head.phase() == Progress.Phase.HELD && !isDriverActive()) {
             reason = "its driver " + head.progress().turn().driver()
                     + " has stopped, so failures count when a deployer takes over";
         } else if (isBaking()) {
-            reason = "baking for " + Durations.text(head.intent().strategy().bake());
+            reason = "baking for " + Durations.format(head.intent().strategy().bake());
         }
         Targets targets = head.progress().targets().updated(survey);
         return status(
@@ -69,7 +69,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
     }
 
     /** The status of a generation that is no longer current. */
-    static DeploymentStatus past(DeploymentKey key, Ledger ledger, Generation generation) {
+    static DeploymentStatus pastStatus(DeploymentKey key, Ledger ledger, Generation generation) {
         DeploymentState state = state(ledger, generation);
         Intent current = ledger.head().orElseThrow().intent();
         String reason = state == DeploymentState.SUPERSEDED
@@ -149,12 +149,12 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
 
     /** The state of a generation according to the ledger alone, without a survey. */
     private static DeploymentState state(Ledger ledger, Generation generation) {
-        Generation winner = ledger.generations().stream()
+        Generation firstWithSameNumber = ledger.generations().stream()
                 .filter(one -> one.intent().number() == generation.intent().number())
                 .findFirst()
                 .orElse(generation);
         boolean isCurrent = ledger.head().filter(generation::equals).isPresent();
-        if (!winner.equals(generation)
+        if (!firstWithSameNumber.equals(generation)
                 || (!isCurrent && !generation.phase().isFinal() && generation.phase() != Progress.Phase.FAILED)) {
             return DeploymentState.SUPERSEDED;
         }
@@ -178,7 +178,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         Migration migration = progress.migration();
         String failed = progress.failures().stream()
                 .findFirst()
-                .map(first -> first.member() + ": " + ProgramOutput.after(first.detail(), first.output()))
+                .map(first -> first.member() + ": " + ProgramOutput.appendTo(first.detail(), first.output()))
                 .orElse("");
         return switch (generation.phase()) {
             case UNREACHABLE ->
@@ -203,11 +203,11 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         return head.phase() == Progress.Phase.RUNNING
                 && !head.intent().strategy().bake().isZero()
                 && survey.targets().values().stream()
-                        .allMatch(report -> report.state().hasPassed() || report.state() == Report.State.FAILED);
+                        .allMatch(report -> report.state().hasPassedGate() || report.state() == Report.State.FAILED);
     }
 
-    private boolean isDriven() {
-        return survey.is(head.progress().turn().driver(), Report.Flag.DRIVES);
+    private boolean isDriverActive() {
+        return survey.hasFlag(head.progress().turn().driver(), Report.Flag.DRIVES);
     }
 
     private boolean isUnsettled(Report report) {

@@ -5,7 +5,7 @@ import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.deploy.common.DeployContext;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.UploadedVersion;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Generation;
@@ -72,18 +72,18 @@ public final class UploadedDeployments {
     /** The newest images of a repository whose recorded selectors pass the predicate. */
     public List<Base> images(String repository, Predicate<String> selectors) {
         return bases(
-                context.imageName(repository),
+                context.storedImageName(repository),
                 context.images().trusted().of(repository).stream()
                         .filter(image -> selectors.test(image.selector()))
                         .map(PushedImage::content));
     }
 
     private List<Base> bases(String name, Stream<Content> contents) {
-        return contents.map(DeployedName::idOf)
+        return contents.map(DeployedVersions::idOf)
                 .distinct()
                 .limit(BASES_MAX)
                 .<Base>map(id -> () -> {
-                    Optional<DeployedName> versions = context.versionsOf(name);
+                    Optional<DeployedVersions> versions = context.versionsOf(name);
                     return versions.isEmpty()
                             ? Optional.empty()
                             : versions.get().open(id, false).map(SentDirectory::content);

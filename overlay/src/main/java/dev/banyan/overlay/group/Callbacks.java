@@ -18,7 +18,7 @@ public final class Callbacks {
      * Starts a thread whenever all are busy, because a callback may wait for another one. Only the number of running callbacks bounds
      * the pool's size. Its threads keep the JVM alive.
      */
-    public static final Executor POOL = LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
+    public static final Executor POOL = LibraryThreads.endThreadsWithLastNode(new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
@@ -29,7 +29,7 @@ public final class Callbacks {
     private Callbacks() {}
 
     /** Returns a stage that completes like {@code stage}, on a callback thread. */
-    public static <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+    public static <T> CompletionStage<T> onCallbackThread(CompletionStage<T> stage) {
         return stage.whenCompleteAsync((value, failure) -> {}, POOL)
                 .toCompletableFuture()
                 .minimalCompletionStage();

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * The interface through which a feature, such as transfers or topics, uses one {@link GroupSession}.
- * The group's state is confined to one event loop: {@link #later}, {@link #enqueue} and {@link #ask} submit work to it from any thread,
- * and {@link #tell} passes input to the {@link GroupCore}. A task that throws fails the session, and the node rejoins with a new one.
+ * The group's state is confined to one event loop: {@link #runOnLoop}, {@link #enqueue} and {@link #ask} submit work to it from any thread,
+ * and {@link #tellCore} passes input to the {@link GroupCore}. A task that throws fails the session, and the node rejoins with a new one.
  */
 public interface GroupContext {
     /** The reason for failing a request after this node has left the group. */
@@ -37,13 +37,13 @@ public interface GroupContext {
      *
      * @return false if the node has stopped, so that the task will not run
      */
-    boolean later(Runnable task);
+    boolean runOnLoop(Runnable task);
 
     /** Runs a task on the event loop after a delay. On the event loop. */
-    void later(Duration delay, Runnable task);
+    void runOnLoop(Duration delay, Runnable task);
 
     /**
-     * Runs an application's command on the event loop, in order with its other commands and with leaving. Unlike {@link #later}, the command
+     * Runs an application's command on the event loop, in order with its other commands and with leaving. Unlike {@link #runOnLoop}, the command
      * waits while the node is rejoining or replacing its ActorSystem. Any thread.
      */
     void enqueue(Runnable command);
@@ -57,7 +57,7 @@ public interface GroupContext {
     <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query);
 
     /** Passes an input to the core, after any input that the core is processing. Does nothing once the session is over. On the event loop. */
-    void tell(CoreInput input);
+    void tellCore(CoreInput input);
 
     /** The core, for read-only queries. On the event loop. */
     GroupCore core();

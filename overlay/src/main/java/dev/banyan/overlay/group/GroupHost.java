@@ -52,8 +52,8 @@ public record GroupHost(
     Member member() {
         Rank rank = Rank.of(settings.rootPreference(), settings.fanOut(), self.incarnation(), self);
         return new Member(self, rank, settings.fanOut(), dataAddress)
-                .in(settings.siteLabel().of(settings.labels()))
-                .with(new Connectivity("", settings.metered()));
+                .withSite(settings.siteLabel().of(settings.labels()))
+                .withConnectivity(new Connectivity("", settings.metered()));
     }
 
     GroupCore.Settings coreSettings() {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupLifecycle<F extends GroupFeatures> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
-    private static final Backoff REJOIN = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    private static final Backoff REJOIN_BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** A session that lasts this long is stable. By then its neighbours have announced all transfers that are still on offer. */
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private final Wiring<F> wiring;
     private final CompletableFuture<Done> placed = new CompletableFuture<>();
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
-    private final CompletionStage<Done> stopped = Callbacks.handOver(ended);
+    private final CompletionStage<Done> stopped = Callbacks.onCallbackThread(ended);
 
     // Guarded by this object. The event log and the node have locks of their own, so neither is called while this lock
     // is held.
@@ -81,7 +81,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
 
     /** Starts looking for a position in the tree. Call once. */
     public void start(ControlSystem system) {
-        if (session.mayStart()) {
+        if (session.tryClaimStart()) {
             session.start(system);
         }
     }
@@ -96,12 +96,12 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Whether this node has left the tree and will not rejoin by itself. */
-    public boolean isLeft() {
+    public boolean hasLeft() {
         return left;
     }
 
     /** Whether the application has called {@link #leave}. */
-    public boolean isLeftByApplication() {
+    public boolean wasLeftByApplication() {
         return leftByApplication;
     }
 
@@ -218,11 +218,11 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             }
             delay = nextRejoinDelay();
         }
-        wiring.sessions().later(Duration.ZERO, system -> rejoin(system, cause, delay));
+        wiring.sessions().schedule(Duration.ZERO, system -> rejoin(system, cause, delay));
     }
 
     private synchronized Duration nextRejoinDelay() {
-        return Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
+        return Duration.ofNanos(REJOIN_BACKOFF.delayNanos(rejoinAttempts++));
     }
 
     /** Creates the next session immediately, so that it queues the application's commands, and starts it after the delay. */
@@ -231,12 +231,12 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         try {
             next = replaceSession(system);
         } catch (RuntimeException e) {
-            LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.text(delay), e);
+            LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.format(delay), e);
             Duration nextDelay = nextRejoinDelay();
-            wiring.sessions().later(delay, current -> rejoin(current, cause, nextDelay));
+            wiring.sessions().schedule(delay, current -> rejoin(current, cause, nextDelay));
             return;
         }
-        next.ifPresent(created -> wiring.sessions().later(delay, current -> restart(created, current, cause)));
+        next.ifPresent(created -> wiring.sessions().schedule(delay, current -> restart(created, current, cause)));
     }
 
     /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
@@ -248,7 +248,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
                 return Optional.empty();
             }
         }
-        GroupHost host = wiring.sessions().next();
+        GroupHost host = wiring.sessions().nextHost();
         synchronized (this) {
             if (leaving) {
                 return Optional.empty();
@@ -262,7 +262,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     private void restart(GroupSession<F> next, ControlSystem system, String cause) {
-        if (!next.mayStart()) {
+        if (!next.tryClaimStart()) {
             return;
         }
         LOG.warn("rejoining group {} after a failure: {}", wiring.name(), cause);
@@ -273,7 +273,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             next.fail(e);
             return;
         }
-        wiring.sessions().later(STABLE_AFTER, current -> checkStable(next));
+        wiring.sessions().schedule(STABLE_AFTER, current -> checkStable(next));
     }
 
     private void checkStable(GroupSession<F> started) {

@@ -10,7 +10,7 @@ import dev.banyan.overlay.engine.live.core.LiveFeed;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.group.events.Events;
+import dev.banyan.overlay.group.events.EventConverter;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.net.link.OfferedLink;
 import dev.banyan.overlay.net.link.frame.LinkKind;
@@ -78,7 +78,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private final TreePorts ports;
     private final F features;
     private final TransferFeature transfers;
-    private final Alarm wake;
+    private final Alarm coreAlarm;
     private final ArrayDeque<CoreInput> inputs = new ArrayDeque<>();
     private boolean processing;
     private boolean starved;
@@ -110,7 +110,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                 BufferPools.MESSAGES,
                 host.publisherNumbers()::incrementAndGet,
                 host.nanoClock(),
-                effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(events::publish),
+                effect -> EventConverter.of(effect, host.self(), Instant.now()).ifPresent(events::publish),
                 this));
         this.ports = new TreePorts(
                 name,
@@ -129,7 +129,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                         () -> host.links().counters().connectionsAccepted() > 0),
                 host.coreSettings(),
                 new GroupCore.Host(this, transfers::actions, features.state(), live::host));
-        this.wake = new Alarm(loop, host.nanoClock(), () -> tell(GroupCore::tick));
+        this.coreAlarm = new Alarm(loop, host.nanoClock(), () -> tellCore(GroupCore::tick));
     }
 
     @Override
@@ -172,12 +172,12 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         offered.hello().kind().accept(new LinkKind.Visitor<Boolean>() {
             @Override
             public Boolean tree(LinkKind.Tree kind) {
-                return later(() -> ports.offered(offered, kind));
+                return runOnLoop(() -> ports.offered(offered, kind));
             }
 
             @Override
             public Boolean bulk(LinkKind.Bulk kind) {
-                return later(() -> transfers.offered(offered, kind.transferId()));
+                return runOnLoop(() -> transfers.offered(offered, kind.transferId()));
             }
 
             @Override
@@ -195,7 +195,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public boolean later(Runnable task) {
+    public boolean runOnLoop(Runnable task) {
         try {
             loop.execute(() -> run(task));
             return true;
@@ -206,7 +206,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void later(Duration delay, Runnable task) {
+    public void runOnLoop(Duration delay, Runnable task) {
         var unused = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -218,7 +218,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     @Override
     public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        boolean accepted = later(() -> {
+        boolean accepted = runOnLoop(() -> {
             try {
                 query.accept(answer);
             } catch (RuntimeException e) {
@@ -242,7 +242,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void tell(CoreInput input) {
+    public void tellCore(CoreInput input) {
         if (over) {
             return;
         }
@@ -254,7 +254,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         try {
             if (host.starved().getAsBoolean() != starved) {
                 starved = !starved;
-                core.starved(host.nanoClock().getAsLong(), starved);
+                core.cpuStarved(host.nanoClock().getAsLong(), starved);
             }
             for (CoreInput next = inputs.poll(); next != null && !over; next = inputs.poll()) {
                 next.apply(core, host.nanoClock().getAsLong());
@@ -271,7 +271,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     void leave(boolean stops) {
         leaving = true;
         nodeStops |= stops;
-        tell(GroupCore::leave);
+        tellCore(GroupCore::leave);
     }
 
     /** Ends the session after this node has left the tree. */
@@ -300,7 +300,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     private void finishTransfers(String peerReason, String localReason, boolean keepPartial) {
         inputs.clear();
-        wake.cancel();
+        coreAlarm.cancel();
         transfers.close(peerReason, localReason, keepPartial, listener::over);
     }
 
@@ -321,7 +321,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     /** Stops without notifying any peer, as if the process had crashed. */
     void cut() {
         over = true;
-        wake.cancel();
+        coreAlarm.cancel();
         live.close("this node has crashed", false);
     }
 
@@ -329,7 +329,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     /** Any thread. */
     void send(Destination to, byte[] payload, boolean bulk) {
-        later(() -> ports.router().send(to, payload, bulk));
+        runOnLoop(() -> ports.router().send(to, payload, bulk));
     }
 
     @Override
@@ -350,25 +350,25 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     // ---- live streams
 
     @Override
-    public LiveFeed streams() {
+    public LiveFeed liveFeed() {
         return core.streams(host.nanoClock().getAsLong());
     }
 
     @Override
-    public @Nullable LiveFeed streamsIfAny() {
+    public @Nullable LiveFeed liveFeedIfCreated() {
         return core.streamsIfAny();
     }
 
     @Override
     public void settled() {
         if (!over && !processing) {
-            wake.at(core.nextWakeNanos());
+            coreAlarm.fireBy(core.nextWakeNanos());
         }
     }
 
     @Override
     public void publishersClosed() {
-        later(() -> tell(GroupCore::publishersClosed));
+        runOnLoop(() -> tellCore(GroupCore::publishersClosed));
     }
 
     /** Ends the session, because its state may be inconsistent after any unexpected exception. */
@@ -383,7 +383,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     // ---- effects of the core
 
     @Override
-    public void mail(NodeId to, TreeMessage message) {
+    public void sendMail(NodeId to, TreeMessage message) {
         listener.mail(to, message);
     }
 
@@ -414,7 +414,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public void send(int link, TransferMessage message) {
-        ports.send(link, transfers.traced(message));
+        ports.send(link, transfers.withTraceContext(message));
     }
 
     private void sendState(int link, StateMessage message) {
@@ -422,8 +422,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void pace(int link, long keepAliveNanos) {
-        ports.pace(link, keepAliveNanos);
+    public void setKeepAliveInterval(int link, long keepAliveNanos) {
+        ports.setKeepAliveInterval(link, keepAliveNanos);
     }
 
     @Override
@@ -432,10 +432,10 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void changed(TreeEvent event) {
+    public void treeChanged(TreeEvent event) {
         listener.changed(event);
         if (event instanceof TreeEvent.Left) {
-            later(this::end);
+            runOnLoop(this::end);
         }
     }
 
@@ -446,7 +446,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public void closePublishers() {
-        later(live::closePublishers);
+        runOnLoop(live::closePublishers);
     }
 
     @Override
@@ -456,8 +456,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                         + " (banyan.live.leave-timeout)",
                 host.self(),
                 name,
-                Durations.text(host.settings().leaveTimeout()));
-        later(live::failWaitingPublishers);
+                Durations.format(host.settings().leaveTimeout()));
+        runOnLoop(live::failWaitingPublishers);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.group.events.Events;
+import dev.banyan.overlay.group.events.EventConverter;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.ControlSystem;
@@ -79,7 +79,7 @@ public final class GroupSession<F extends GroupFeatures> {
     /** Whether the session has started, or never will. */
     private final AtomicBoolean startDecided = new AtomicBoolean();
 
-    private volatile List<NodeId> known = List.of();
+    private volatile List<NodeId> knownMembers = List.of();
     private volatile ControlSystem system;
     private volatile boolean cut;
     private volatile boolean hasActors;
@@ -99,20 +99,20 @@ public final class GroupSession<F extends GroupFeatures> {
         GroupSettings settings = host.settings();
         this.tree = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildMail());
         this.streaming = new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildMail());
-        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new FromLoop(), ended);
+        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new LoopListener(), ended);
         RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
         this.builder = new BuilderCore(
                 settings.builder().protocol(), settings.builder().create(host.member(), random));
     }
 
     /** Claims the right to call {@link #start}; false if the session ended before it could start. Call once. */
-    boolean mayStart() {
+    boolean tryClaimStart() {
         return !cut && startDecided.compareAndSet(false, true);
     }
 
     /** Starts looking for a position in the tree. */
     void start(ControlSystem in) {
-        control.edges().open(host.self(), new FromEdges());
+        control.edges().open(host.self(), new EdgeInbox());
         startActors(
                 in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
     }
@@ -122,10 +122,10 @@ public final class GroupSession<F extends GroupFeatures> {
         system = in;
         suspended = false;
         hasActors = true;
-        control.sendBy(in);
+        control.setControlSystem(in);
         ActorRef<TreeBuilder.Command> treeActor = in.spawn(
-                TreeBuilder.create(
-                        new TreeBuilder.Wiring(host.self(), builder, control, new FromBuilder(), host.nanoClock())),
+                TreeBuilder.create(new TreeBuilder.Wiring(
+                        host.self(), builder, control, new TreeBuilderListener(), host.nanoClock())),
                 GroupAddress.actorName(name, host.self()));
         streaming.deliverTo(in.spawn(
                 StreamingActor.create(loop, treeActor, () -> suspended),
@@ -145,7 +145,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     private void contactsChanged(List<NodeId> contacts) {
-        known = contacts;
+        knownMembers = contacts;
         streaming.tell(new GroupCommand.ContactsChanged(contacts));
     }
 
@@ -158,8 +158,8 @@ public final class GroupSession<F extends GroupFeatures> {
         Scheduler scheduler = system.scheduler();
         // Set first, so that the session survives however its actors stop.
         suspended = true;
-        ActorRef<GroupCommand> streamingActor = streaming.hold();
-        ActorRef<TreeBuilder.Command> treeActor = tree.hold();
+        ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
+        ActorRef<TreeBuilder.Command> treeActor = tree.startBuffering();
         return AskPattern.<GroupCommand, Done>ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler)
                 .thenCompose(done -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
     }
@@ -170,14 +170,14 @@ public final class GroupSession<F extends GroupFeatures> {
         if (cut || failed || !suspended || ended.isDone()) {
             return;
         }
-        boolean knewOthers = known.stream().anyMatch(node -> !node.equals(host.self()));
+        boolean knewOthers = knownMembers.stream().anyMatch(node -> !node.equals(host.self()));
         startActors(
                 next,
                 knewOthers ? Optional.empty() : Optional.of(host.settings().settle()));
         tree.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
-    private final class FromLoop implements GroupLoop.Listener {
+    private final class LoopListener implements GroupLoop.Listener {
         @Override
         public void mail(NodeId to, TreeMessage message) {
             control.send(new TreeMail(host.self(), to, message));
@@ -203,8 +203,8 @@ public final class GroupSession<F extends GroupFeatures> {
             }
             host.treeListener().accept(name, event);
             control.edges().treeChanged(event);
-            Events.of(event, Instant.now()).ifPresent(published -> {
-                lastPlacement.happened(published);
+            EventConverter.of(event, Instant.now()).ifPresent(published -> {
+                lastPlacement.onEvent(published);
                 events.publish(published);
             });
             boolean hasPosition = event instanceof TreeEvent.ParentChanged
@@ -244,12 +244,12 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** Called on the event loop of the mail links. */
-    private final class FromEdges implements EdgeChannel.Inbox {
+    private final class EdgeInbox implements EdgeChannel.Inbox {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
                 // Bypasses the actor, whose mailbox would spread a burst of responses over several turns of the loop.
-                loop.later(() -> loop.tell((core, now) -> core.mail(now, mail.from(), mail.message())));
+                loop.runOnLoop(() -> loop.tellCore((core, now) -> core.mailReceived(now, mail.from(), mail.message())));
             } else {
                 tree.tell(mail);
             }
@@ -257,34 +257,34 @@ public final class GroupSession<F extends GroupFeatures> {
 
         @Override
         public void introduced(List<NodeId> members) {
-            loop.enqueue(() -> loop.tell((core, now) -> core.introduced(now, members)));
+            loop.enqueue(() -> loop.tellCore((core, now) -> core.introduced(now, members)));
         }
 
         @Override
         public void natTested(String publicAddress) {
-            loop.enqueue(() -> loop.tell((core, now) -> core.natTested(now, publicAddress)));
+            loop.enqueue(() -> loop.tellCore((core, now) -> core.natTested(now, publicAddress)));
         }
 
         @Override
         public void connected(NodeId peer) {
-            loop.later(() -> loop.tell((core, now) -> core.attachment().mailSent(now, peer)));
+            loop.runOnLoop(() -> loop.tellCore((core, now) -> core.attachment().delayedMailSent(now, peer)));
         }
     }
 
     /** Called on the tree builder's thread. */
-    private final class FromBuilder implements BuilderListener {
+    private final class TreeBuilderListener implements BuilderListener {
         @Override
-        public void candidates(List<Candidate> nearestFirst) {
+        public void candidatesChanged(List<Candidate> nearestFirst) {
             streaming.tell(new GroupCommand.CandidatesOffered(nearestFirst));
         }
 
         @Override
-        public void mail(NodeId from, TreeMessage message) {
+        public void mailReceived(NodeId from, TreeMessage message) {
             streaming.tell(new GroupCommand.MailReceived(from, message));
         }
 
         @Override
-        public void happened(TreeEvent event) {
+        public void eventOccurred(TreeEvent event) {
             streaming.tell(new GroupCommand.Happened(event));
         }
     }
@@ -296,7 +296,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Fails the session because of an exception outside its event loop. */
     void fail(RuntimeException cause) {
-        loop.later(() -> loop.failed(cause));
+        loop.runOnLoop(() -> loop.failed(cause));
     }
 
     public GroupContext context() {
@@ -332,13 +332,13 @@ public final class GroupSession<F extends GroupFeatures> {
         cut = true;
         tree.close();
         streaming.close();
-        loop.later(loop::cut);
+        loop.runOnLoop(loop::cut);
     }
 
     /** Leaves; {@link Owner#over} follows. */
     void leave(boolean nodeStops) {
         if (startDecided.compareAndSet(false, true)) {
-            loop.later(() -> loop.changed(new TreeEvent.Left()));
+            loop.runOnLoop(() -> loop.treeChanged(new TreeEvent.Left()));
         } else {
             streaming.tell(new GroupCommand.Leave(nodeStops));
         }
@@ -376,7 +376,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** The members according to the membership service, including this node. */
-    public List<NodeId> known() {
-        return known.isEmpty() ? List.of(host.self()) : known;
+    public List<NodeId> knownMembers() {
+        return knownMembers.isEmpty() ? List.of(host.self()) : knownMembers;
     }
 }

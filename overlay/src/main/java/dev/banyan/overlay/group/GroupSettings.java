@@ -65,7 +65,7 @@ public record GroupSettings(
         CoordinatorSettings directory = CoordinatorSettings.from(bulk);
         int controlBytesMax = link.controlFrameLimit();
         if (directory.inlineMax() > 0 && directory.inlineMax() > controlBytesMax - ANNOUNCEMENT_BYTES_MAX) {
-            throw bulk.bad(
+            throw bulk.invalid(
                     "inline-limit",
                     "must be at least " + ANNOUNCEMENT_BYTES_MAX + " below banyan.link.control-frame-limit ("
                             + controlBytesMax + "), was " + directory.inlineMax());

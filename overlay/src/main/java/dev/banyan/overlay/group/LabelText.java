@@ -23,14 +23,14 @@ public final class LabelText {
         SortedMap<String, String> labels = banyan.textsByName("labels");
         labels.forEach((name, value) -> {
             if (!PLAIN.matcher(name).matches() || !PLAIN.matcher(value).matches()) {
-                throw banyan.bad(
+                throw banyan.invalid(
                         "labels",
                         "must have names and values of 1 to 100 characters without '=' and ',', such as role = web; one was '"
                                 + name + "' = '" + value + "'");
             }
         });
         if (encode(labels).getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
-            throw banyan.bad("labels", "must not exceed " + BYTES_MAX + " bytes in total");
+            throw banyan.invalid("labels", "must not exceed " + BYTES_MAX + " bytes in total");
         }
         return labels;
     }

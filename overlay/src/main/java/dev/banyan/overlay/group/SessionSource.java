@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 public interface SessionSource {
     /**
      * Returns the host of the next session, with a new incarnation so that other members discard the previous one. May write to disk;
-     * call it only from a task of {@link #later}.
+     * call it only from a task of {@link #schedule}.
      *
      * @throws dev.banyan.overlay.OverlayException if no new incarnation can be recorded now
      */
-    GroupHost next();
+    GroupHost nextHost();
 
     /** Runs a task after a delay, on a thread that may block, unless the node stops first. The node joins no group while the task runs. Any thread. */
-    void later(Duration delay, Consumer<ControlSystem> task);
+    void schedule(Duration delay, Consumer<ControlSystem> task);
 }

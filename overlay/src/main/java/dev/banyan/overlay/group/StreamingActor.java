@@ -30,7 +30,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         this.group = group;
         this.suspended = suspended;
         context.watch(builder);
-        group.tell(GroupCore::register);
+        group.tellCore(GroupCore::register);
     }
 
     /** @param suspended whether the node's ActorSystem is being replaced, so that actors are expected to stop */
@@ -47,22 +47,22 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                         m -> tell((core, now) -> core.contacts(now, m.oldestFirst())))
                 .onMessage(
                         GroupCommand.CandidatesOffered.class,
-                        m -> tell((core, now) -> core.candidates(now, m.nearestFirst())))
+                        m -> tell((core, now) -> core.setCandidates(now, m.nearestFirst())))
                 .onMessage(
                         GroupCommand.MailReceived.class,
-                        m -> tell((core, now) -> core.mail(now, m.from(), m.message())))
-                .onMessage(GroupCommand.Happened.class, m -> run(() -> group.changed(m.event())))
+                        m -> tell((core, now) -> core.mailReceived(now, m.from(), m.message())))
+                .onMessage(GroupCommand.Happened.class, m -> run(() -> group.treeChanged(m.event())))
                 .onMessage(GroupCommand.Run.class, m -> run(m.command()))
                 .onMessage(GroupCommand.Leave.class, m -> run(() -> group.leave(m.nodeStops())))
                 .onMessage(GroupCommand.HandOver.class, this::onHandOver)
                 .onMessage(GroupCommand.Stop.class, m -> Behaviors.stopped())
-                .onSignal(Terminated.class, s -> onBuilderGone())
+                .onSignal(Terminated.class, s -> onBuilderTerminated())
                 .onSignal(PostStop.class, s -> onPostStop())
                 .build();
     }
 
     private Behavior<GroupCommand> tell(GroupContext.CoreInput input) {
-        group.tell(input);
+        group.tellCore(input);
         return this;
     }
 
@@ -76,7 +76,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         return Behaviors.stopped();
     }
 
-    private Behavior<GroupCommand> onBuilderGone() {
+    private Behavior<GroupCommand> onBuilderTerminated() {
         if (!suspended.getAsBoolean()) {
             group.fail("the tree builder stopped; see the log");
         }

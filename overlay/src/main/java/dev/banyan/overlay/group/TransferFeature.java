@@ -14,13 +14,13 @@ public interface TransferFeature {
     void offered(OfferedLink offered, String transferId);
 
     /** Returns the message to send to a tree neighbour, with this node's trace context if it has one. */
-    TransferMessage traced(TransferMessage message);
+    TransferMessage withTraceContext(TransferMessage message);
 
     /** A tree neighbour has announced a transfer; called before the core receives the announcement. */
-    void announced(TransferHeader header);
+    void transferAnnounced(TransferHeader header);
 
     /** Sets whether some tree neighbour is connected and has announced all transfers that are on offer. */
-    void offersKnown(boolean known);
+    void setOffersKnown(boolean known);
 
     /**
      * Ends all transfers, because the session is over.

@@ -61,8 +61,8 @@ final class TreeFrames {
     private final int bytesMax;
     private final Codecs codecs;
 
-    private @Nullable TransferMessage latest;
-    private Optional<Encoded> latestFrame = Optional.empty();
+    private @Nullable TransferMessage cachedMessage;
+    private Optional<Encoded> cachedFrame = Optional.empty();
 
     /** @param bytesMax the frame limit */
     TreeFrames(String group, int bytesMax) {
@@ -73,25 +73,25 @@ final class TreeFrames {
 
     /** Logs an error and returns empty if the message exceeds the frame limit, because the peer would close the link. */
     Optional<Encoded> encode(TreeMessage message) {
-        return checked(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
+        return ifWithinLimit(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
     }
 
     /** As {@link #encode(TreeMessage)}. Caches the last frame, so that a message for several neighbours is encoded once. */
     Optional<Encoded> encode(TransferMessage message) {
-        if (message != latest) {
-            latestFrame = checked(
+        if (message != cachedMessage) {
+            cachedFrame = ifWithinLimit(
                     message, new Encoded(TRANSFER_MESSAGE, codecs.transfers().encode(message)));
-            latest = message;
+            cachedMessage = message;
         }
-        return latestFrame;
+        return cachedFrame;
     }
 
     /** As {@link #encode(TreeMessage)}. */
     Optional<Encoded> encode(StateMessage message) {
-        return checked(message, new Encoded(STATE_MESSAGE, codecs.state.encode(message)));
+        return ifWithinLimit(message, new Encoded(STATE_MESSAGE, codecs.state.encode(message)));
     }
 
-    private Optional<Encoded> checked(Object message, Encoded encoded) {
+    private Optional<Encoded> ifWithinLimit(Object message, Encoded encoded) {
         if (encoded.payload().length <= bytesMax) {
             return Optional.of(encoded);
         }
@@ -105,15 +105,15 @@ final class TreeFrames {
         return Optional.empty();
     }
 
-    TreeMessage treeMessage(byte[] bytes) throws IOException {
+    TreeMessage decodeTreeMessage(byte[] bytes) throws IOException {
         return codecs.tree.decode(bytes);
     }
 
-    StateMessage stateMessage(byte[] bytes) throws IOException {
+    StateMessage decodeStateMessage(byte[] bytes) throws IOException {
         return codecs.state.decode(bytes);
     }
 
-    TransferMessage transferMessage(byte[] bytes) throws IOException {
+    TransferMessage decodeTransferMessage(byte[] bytes) throws IOException {
         return codecs.transfers().decode(bytes);
     }
 }

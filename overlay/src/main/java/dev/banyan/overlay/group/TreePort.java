@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * sends only a few to a new child. Confined to the group's event loop.
  */
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
-    private static final int WAITING_MAX = 64;
+    private static final int FRAMES_BEFORE_OPEN_MAX = 64;
 
     private final TreePorts owner;
     private final int number;
-    private final List<TreeFrames.Encoded> waiting = new ArrayList<>();
+    private final List<TreeFrames.Encoded> framesBeforeOpen = new ArrayList<>();
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
@@ -73,8 +73,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     void send(TreeFrames.Encoded frame) {
         if (link != null) {
             send(link, frame);
-        } else if (waiting.size() < WAITING_MAX) {
-            waiting.add(frame);
+        } else if (framesBeforeOpen.size() < FRAMES_BEFORE_OPEN_MAX) {
+            framesBeforeOpen.add(frame);
         }
     }
 
@@ -91,15 +91,15 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    /** See {@link Link#pace}. */
-    void pace(long nanos) {
+    /** See {@link Link#setKeepAlive}. */
+    void setKeepAliveInterval(long nanos) {
         keepAliveNanos = nanos;
         if (link != null) {
-            link.pace(nanos);
+            link.setKeepAlive(nanos);
         }
     }
 
-    boolean isWith(NodeId peer) {
+    boolean isConnectedTo(NodeId peer) {
         return link != null && link.peer().equals(peer);
     }
 
@@ -107,7 +107,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     void close(String reason) {
         backlog.flush();
         closeReason = reason;
-        waiting.clear();
+        framesBeforeOpen.clear();
         if (link != null) {
             link.close(reason);
         }
@@ -116,7 +116,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     /** Drops the link as if this process had died. The core receives no event for this. */
     void abort() {
         closeReason = "this incarnation of the node has ended";
-        waiting.clear();
+        framesBeforeOpen.clear();
         if (link != null) {
             link.abort();
         }
@@ -135,10 +135,10 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
         link = opened;
         owner.router().linkOpened(number, opened.peer(), this);
-        waiting.forEach(frame -> send(opened, frame));
-        waiting.clear();
+        framesBeforeOpen.forEach(frame -> send(opened, frame));
+        framesBeforeOpen.clear();
         if (keepAliveNanos > 0) {
-            opened.pace(keepAliveNanos);
+            opened.setKeepAlive(keepAliveNanos);
         }
         owner.opened(number, opened);
     }
@@ -174,7 +174,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         frame.release();
         try {
             if (!owner.received(number, frame.type(), bytes)) {
-                from.ignored();
+                from.countIgnoredMessage();
             }
         } catch (IOException e) {
             from.fail(LinkReason.MALFORMED_FRAME, "tree link of " + from.peer() + ": " + e.getMessage());
@@ -185,14 +185,14 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     public void drained(Link drained) {
         if (closeReason == null) {
             owner.live().linkDrained(number);
-            if (owner.router().drained(number)) {
-                owner.group().later(() -> owner.router().resume(number));
+            if (owner.router().linkWritable(number)) {
+                owner.group().runOnLoop(() -> owner.router().resume(number));
             }
             if (!backlog.isEmpty()) {
                 // Write one message now and the rest in a later task, so that the backlog and the topics cannot starve
                 // each other.
                 backlog.writeNext();
-                owner.group().later(backlog::resume);
+                owner.group().runOnLoop(backlog::resume);
             }
         }
     }
@@ -209,15 +209,15 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
 
     private void suspected(boolean suspected) {
         if (closeReason == null) {
-            owner.group().tell((core, now) -> core.linkSuspected(now, number, suspected));
+            owner.group().tellCore((core, now) -> core.linkSuspected(now, number, suspected));
         }
     }
 
     @Override
-    public void rtt(Link measured, long sampleNanos) {
+    public void rttMeasured(Link measured, long sampleNanos) {
         if (closeReason == null) {
             long rtt = measured.rttNanos().orElse(sampleNanos);
-            owner.group().tell((core, now) -> core.rtt(now, number, rtt));
+            owner.group().tellCore((core, now) -> core.rttMeasured(now, number, rtt));
         }
     }
 
@@ -227,12 +227,12 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         if (owner.loop().inEventLoop()) {
             ended(end);
         } else {
-            owner.group().later(() -> ended(end));
+            owner.group().runOnLoop(() -> ended(end));
         }
     }
 
     private void ended(LinkEnd end) {
-        waiting.clear();
+        framesBeforeOpen.clear();
         if (closeReason == null) {
             closeReason = end.cause();
             owner.closed(number, end);

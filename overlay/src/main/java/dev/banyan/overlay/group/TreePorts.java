@@ -26,20 +26,20 @@ import java.util.Set;
 
 /** Dials, accepts and closes a group's tree links, by the numbers that {@code GroupCore} assigns. On the group's event loop only. */
 final class TreePorts {
-    private final String name;
+    private final String groupName;
     private final GroupLoop<?> group;
     private final LinkService service;
     private final TreeFrames frames;
     private final Router router;
     private final Map<Integer, TreePort> ports = new HashMap<>();
-    private final WideFrames wide = new WideFrames();
+    private final WideFrames relayFilter = new WideFrames();
     private final Map<NodeId, OfferedLink> offers = new HashMap<>();
     private final TransferFeature transfers;
     /** Links over which the neighbour has announced all transfers that are on offer. */
-    private final Set<Integer> caughtUp = new HashSet<>();
+    private final Set<Integer> caughtUpLinks = new HashSet<>();
 
     TreePorts(
-            String name,
+            String groupName,
             GroupLoop<?> group,
             LinkService service,
             TreeFrames frames,
@@ -47,7 +47,7 @@ final class TreePorts {
             Router router) {
         this.router = router;
         this.transfers = transfers;
-        this.name = name;
+        this.groupName = groupName;
         this.group = group;
         this.service = service;
         this.frames = frames;
@@ -84,17 +84,17 @@ final class TreePorts {
         if (older != null) {
             older.refuse(LinkReason.OTHER, "superseded by a newer link", List.of());
         }
-        Optional<TreeMessage> request = read(kind.request());
-        group.tell((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
+        Optional<TreeMessage> request = decodeRequest(kind.request());
+        group.tellCore((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
     }
 
     /** An unreadable request is ignored: the peer then has no reservation, is refused, and repeats the request over the control channel. */
-    private Optional<TreeMessage> read(String request) {
+    private Optional<TreeMessage> decodeRequest(String request) {
         if (request.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(frames.treeMessage(Base64.getDecoder().decode(request)));
+            return Optional.of(frames.decodeTreeMessage(Base64.getDecoder().decode(request)));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -106,22 +106,22 @@ final class TreePorts {
             address = DataAddress.parse(dataAddress);
         } catch (IllegalArgumentException e) {
             String cause = to + " advertises an invalid data address: " + e.getMessage();
-            group.tell((core, now) -> core.linkClosed(now, number, cause, false));
+            group.tellCore((core, now) -> core.linkClosed(now, number, cause, false));
             return;
         }
         TreePort port = new TreePort(this, number);
         ports.put(number, port);
-        String written = request.flatMap(frames::encode)
+        String encodedRequest = request.flatMap(frames::encode)
                 .map(frame -> Base64.getEncoder().encodeToString(frame.payload()))
                 .filter(text -> text.length() <= LinkKind.Tree.MAX_REQUEST_CHARS)
                 .orElse("");
-        service.dial(address, to, name, new LinkKind.Tree(reservation, written), port);
+        service.dial(address, to, groupName, new LinkKind.Tree(reservation, encodedRequest), port);
     }
 
     void accept(int number, NodeId peer) {
         OfferedLink offer = offers.remove(peer);
         if (offer == null) {
-            group.tell((core, now) -> core.linkClosed(now, number, peer + " has withdrawn its link", false));
+            group.tellCore((core, now) -> core.linkClosed(now, number, peer + " has withdrawn its link", false));
             return;
         }
         TreePort port = new TreePort(this, number);
@@ -157,10 +157,10 @@ final class TreePorts {
         }
     }
 
-    void pace(int number, long keepAliveNanos) {
+    void setKeepAliveInterval(int number, long keepAliveNanos) {
         TreePort port = ports.get(number);
         if (port != null) {
-            port.pace(keepAliveNanos);
+            port.setKeepAliveInterval(keepAliveNanos);
         }
     }
 
@@ -175,7 +175,7 @@ final class TreePorts {
     /** Closes all links and refuses the pending offers. The core receives no events for this. */
     void closeAll(String reason) {
         List.copyOf(ports.keySet()).forEach(number -> close(number, reason));
-        refuseAll(reason);
+        refuseAllOffers(reason);
     }
 
     /** Like {@link #closeAll}, but neighbours see a crash of this incarnation and do not wait for it to reconnect. */
@@ -183,18 +183,18 @@ final class TreePorts {
         ports.values().forEach(TreePort::abort);
         ports.keySet().forEach(this::forget);
         ports.clear();
-        refuseAll(reason);
+        refuseAllOffers(reason);
     }
 
     private void forget(int number) {
         live().linkClosed(number);
         router.linkClosed(number);
-        if (caughtUp.remove(number)) {
-            transfers.offersKnown(!caughtUp.isEmpty());
+        if (caughtUpLinks.remove(number)) {
+            transfers.setOffersKnown(!caughtUpLinks.isEmpty());
         }
     }
 
-    private void refuseAll(String reason) {
+    private void refuseAllOffers(String reason) {
         List.copyOf(offers.keySet()).forEach(peer -> refuse(peer, reason));
     }
 
@@ -202,13 +202,13 @@ final class TreePorts {
 
     void opened(int number, Link link) {
         live().linkOpened(number, link);
-        group.tell((core, now) -> core.linkOpened(now, number));
+        group.tellCore((core, now) -> core.linkOpened(now, number));
     }
 
     void closed(int number, LinkEnd end) {
         if (ports.remove(number) != null) {
             forget(number);
-            group.tell((core, now) -> core.linkClosed(now, number, end.cause(), end.processGone()));
+            group.tellCore((core, now) -> core.linkClosed(now, number, end.cause(), end.processGone()));
         }
     }
 
@@ -221,32 +221,32 @@ final class TreePorts {
     boolean received(int number, int type, byte[] bytes) throws IOException {
         try {
             if (type == TreeFrames.TREE_MESSAGE) {
-                TreeMessage message = frames.treeMessage(bytes);
-                group.tell((core, now) -> core.received(now, number, message));
+                TreeMessage message = frames.decodeTreeMessage(bytes);
+                group.tellCore((core, now) -> core.received(now, number, message));
                 return true;
             } else if (type == TreeFrames.TRANSFER_MESSAGE) {
-                TransferMessage message = frames.transferMessage(bytes);
+                TransferMessage message = frames.decodeTransferMessage(bytes);
                 if (message instanceof TransferMessage.Announce announce) {
-                    transfers.announced(announce.header());
+                    transfers.transferAnnounced(announce.header());
                 }
-                group.tell((core, now) -> core.received(now, number, message));
+                group.tellCore((core, now) -> core.received(now, number, message));
                 return true;
             } else if (type == TreeFrames.PACKET) {
                 return router.received(number, bytes);
             } else if (type == TreeFrames.STATE_MESSAGE) {
-                StateMessage message = frames.stateMessage(bytes);
+                StateMessage message = frames.decodeStateMessage(bytes);
                 // On a new link, a neighbour announces its transfers before it sends its first state message.
                 if (ports.containsKey(number)) {
-                    caughtUp.add(number);
-                    transfers.offersKnown(true);
+                    caughtUpLinks.add(number);
+                    transfers.setOffersKnown(true);
                 }
-                group.tell((core, now) -> core.received(now, number, message));
+                group.tellCore((core, now) -> core.received(now, number, message));
                 return true;
             }
         } catch (UnknownKindException e) {
             return false;
         }
-        if (WideFrames.isWide(type) && wide.shouldRelay(bytes)) {
+        if (WideFrames.isWide(type) && relayFilter.shouldRelay(bytes)) {
             relay(number, new TreeFrames.Encoded(type, bytes));
         }
         return false;
@@ -257,7 +257,7 @@ final class TreePorts {
         ports.forEach((number, port) -> {
             if (number != from
                     && (frame.type() == WideFrames.FOR_ALL
-                            || parent.filter(port::isWith).isPresent())) {
+                            || parent.filter(port::isConnectedTo).isPresent())) {
                 port.relay(frame);
             }
         });

@@ -21,7 +21,7 @@ final class WideFrames {
     /** The number of IDs that are kept to drop duplicates, because a tree can have a transient cycle. */
     private static final int REMEMBERED_MAX = 1024;
 
-    private final Set<Long> relayed = BoundedMap.newSet(REMEMBERED_MAX);
+    private final Set<Long> relayedIds = BoundedMap.newSet(REMEMBERED_MAX);
 
     static boolean isWide(int type) {
         return type == FOR_ROOT || type == FOR_ALL;
@@ -33,7 +33,8 @@ final class WideFrames {
             throw new IOException(
                     "a relayed message of " + payload.length + " bytes is too short to contain its number");
         }
-        if (payload.length > BYTES_MAX || !relayed.add(ByteBuffer.wrap(payload).getLong())) {
+        if (payload.length > BYTES_MAX
+                || !relayedIds.add(ByteBuffer.wrap(payload).getLong())) {
             return false;
         }
         return true;

@@ -50,7 +50,8 @@ final class CertificateRenewal {
     /** Renews and reloads the certificate if renewal is due. Blocks while waiting for the issuer. */
     void renewIfDue(NodeCredentials own) {
         if (renewal.isPresent()
-                && renewal.get().poll(own.tls().signer(), own.watch().files(), declaration)) {
+                && renewal.get()
+                        .renewOrDeclareIfDue(own.tls().signer(), own.watch().files(), declaration)) {
             try {
                 own.watch().reload();
             } catch (ConfigException e) {
@@ -61,12 +62,12 @@ final class CertificateRenewal {
 
     /** Directs all later renewal requests to an issuer that runs in this process. */
     void useLocalIssuer(Function<byte[], EnrolResponse> issuer) {
-        renewal.ifPresent(own -> own.useLocal(issuer));
+        renewal.ifPresent(own -> own.useLocalIssuer(issuer));
     }
 
     /** Passes the issuer's announced {@link IssuerLocation}, which is the record's body, to the {@link Renewal}. */
     void issuerAnnounced(DurableRecord record) {
-        renewal.ifPresent(own -> own.announced(
+        renewal.ifPresent(own -> own.issuerAnnounced(
                 IssuerLocation.decode(record.body()),
                 Proof.decode(record.proof()).signer(),
                 tls.orElseThrow().signer().certificate()));

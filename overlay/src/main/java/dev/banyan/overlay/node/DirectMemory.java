@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 final class DirectMemory {
     private static final Logger LOG = LoggerFactory.getLogger(DirectMemory.class);
 
-    private static final String STREAMS = "banyan.live.memory";
+    private static final String STREAM_MEMORY_KEY = "banyan.live.memory";
     /** Live streams get at most half of the direct memory; the rest is for files, data in flight and fragmentation. */
     private static final int STREAMS_DIVISOR = 2;
 
-    private static final String CHUNKS = "banyan.bulk.hot-bytes";
+    private static final String CHUNK_MEMORY_KEY = "banyan.bulk.hot-bytes";
     private static final int CHUNKS_DIVISOR = 8;
 
     private DirectMemory() {}
@@ -30,12 +30,12 @@ final class DirectMemory {
 
     /** @param maxBytes the JVM's limit of direct memory */
     static Config fit(Config config, long maxBytes) {
-        long least = LiveSettings.leastMemoryBytes(Section.at(config, "banyan.live"));
-        Config fitting = atMost(config, STREAMS, Math.max(least, maxBytes / STREAMS_DIVISOR), maxBytes);
-        return atMost(fitting, CHUNKS, maxBytes / CHUNKS_DIVISOR, maxBytes);
+        long least = LiveSettings.minimumMemoryBytes(Section.at(config, "banyan.live"));
+        Config fitting = capSetting(config, STREAM_MEMORY_KEY, Math.max(least, maxBytes / STREAMS_DIVISOR), maxBytes);
+        return capSetting(fitting, CHUNK_MEMORY_KEY, maxBytes / CHUNKS_DIVISOR, maxBytes);
     }
 
-    private static Config atMost(Config config, String key, long bytes, long maxBytes) {
+    private static Config capSetting(Config config, String key, long bytes, long maxBytes) {
         int nameStart = key.lastIndexOf('.') + 1;
         long configured = Section.at(config, key.substring(0, nameStart - 1))
                 .bytesBetween(0, Long.MAX_VALUE / 2, key.substring(nameStart));

@@ -33,10 +33,10 @@ public final class FaultInjector {
                 .config();
         OverlayNode node = NodeStartup.start(config, Optional.empty(), Map.of(), Network::new);
         if (!node.settings().edge().isEdge()) {
-            node.followControl(system -> {
+            node.followActorSystem(system -> {
                 synchronized (cores) {
                     cores.put(node.name(), system);
-                    cutControlChannels();
+                    partitionControlChannels();
                 }
             });
         }
@@ -51,7 +51,7 @@ public final class FaultInjector {
     public void partition(BiPredicate<String, String> separated) {
         synchronized (cores) {
             this.separated = separated;
-            cutControlChannels();
+            partitionControlChannels();
         }
     }
 
@@ -83,7 +83,7 @@ public final class FaultInjector {
         node.crash();
     }
 
-    private void cutControlChannels() {
+    private void partitionControlChannels() {
         cores.forEach((name, system) -> cores.forEach((other, peer) -> {
             if (!name.equals(other)) {
                 cut(system, peer.address(), separated.test(name, other));

@@ -37,7 +37,7 @@ record NodeCredentials(
                 && !settings.edge().isEdge()
                 && Certificates.isEdge(tls.get().signer().certificate())) {
             tls.get().close();
-            throw banyan.bad(
+            throw banyan.invalid(
                     "role",
                     "must be edge, because the node's certificate is that of an edge node, was core; to run a core node, join with a token from 'banyan token create --core'");
         }

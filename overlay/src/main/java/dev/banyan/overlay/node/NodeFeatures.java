@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 
 /** Composes the services that a node's groups share. Each service starts on first use, or at start-up if it has files from an earlier run. */
 final class NodeFeatures {
-    private static final String HOOKS = "hooks";
-    private static final String RECEIPTS = "received";
+    private static final String HOOKS_DIRECTORY = "hooks";
+    private static final String RECEIPTS_DIRECTORY = "received";
 
     private NodeFeatures() {}
 
@@ -56,7 +56,7 @@ final class NodeFeatures {
                         storage.budget())),
                 new DeploymentWatch(settings.name(), settings.deploy(), records, stored),
                 settings.topic(),
-                signing(settings, records, stored),
+                signingDirectory(settings, records, stored),
                 disk,
                 storage.budget(),
                 settings.stateDirectory(),
@@ -64,7 +64,8 @@ final class NodeFeatures {
                 storage::usageForMembers);
     }
 
-    private static SigningDirectory signing(NodeSettings settings, RecordService service, List<DurableRecord> stored) {
+    private static SigningDirectory signingDirectory(
+            NodeSettings settings, RecordService service, List<DurableRecord> stored) {
         CompletableFuture<?> received =
                 settings.seeds().isEmpty() && !settings.edge().isEdge()
                         ? CompletableFuture.completedFuture(true)
@@ -83,8 +84,8 @@ final class NodeFeatures {
                 });
         if (settings.security().credentials().isPresent()) {
             stored.forEach(record ->
-                    directory.changed(record.id().author(), record.id().key(), record.body()));
-            service.watch((id, record) -> directory.changed(
+                    directory.recordChanged(record.id().author(), record.id().key(), record.body()));
+            service.watch((id, record) -> directory.recordChanged(
                     id.author(), id.key(), record.map(DurableRecord::body).orElse(new byte[0])));
             directory.start();
         }
@@ -98,15 +99,15 @@ final class NodeFeatures {
         // The fallback path is never used, because a hook cannot be configured without a state directory.
         Hooks hooks = new Hooks(
                 settings.hook(),
-                inStateDirectory(settings, HOOKS).orElse(Path.of(HOOKS)),
+                inStateDirectory(settings, HOOKS_DIRECTORY).orElse(Path.of(HOOKS_DIRECTORY)),
                 settings.name(),
-                directories::hookSucceeded);
+                directories::recordHookSuccess);
         return new TransferServices(
                 factory,
                 settings.send(),
                 new AtomicLong(),
                 directories,
-                new ReceivedFiles(inStateDirectory(settings, RECEIPTS), disk::offer),
+                new ReceivedFiles(inStateDirectory(settings, RECEIPTS_DIRECTORY), disk::offer),
                 hooks,
                 disk,
                 settings.bulk().patch(),
@@ -123,13 +124,13 @@ final class NodeFeatures {
         Optional<Path> received = settings.group().receiveDirectory();
         if (hasFiles(received)) {
             ReceivedDirectories directories = services.transfers().get().directories();
-            services.disk().offer(() -> directories.sweepAll(received.orElseThrow()));
+            services.disk().offer(() -> directories.pruneAndIdentifyAll(received.orElseThrow()));
         }
-        if (hasFiles(inStateDirectory(settings, RECEIPTS))) {
+        if (hasFiles(inStateDirectory(settings, RECEIPTS_DIRECTORY))) {
             // Start now, because a start on first use would read the receipts on an event loop.
             services.transfers().start();
         }
-        if (hasFiles(inStateDirectory(settings, HOOKS))) {
+        if (hasFiles(inStateDirectory(settings, HOOKS_DIRECTORY))) {
             services.transfers().get().hooks().resume();
         }
         if (hasFiles(inStateDirectory(settings, PatchResources.SENT_DIRECTORY))) {

@@ -48,7 +48,7 @@ public final class NodeFreeze {
             throw new IllegalStateException("cannot freeze node " + node.name()
                     + ", because it shares threads with other nodes; turn banyan.light and banyan.link.shared off");
         }
-        List<Executor> threads = new ArrayList<>(node.ownThreads());
+        List<Executor> threads = new ArrayList<>(node.singleThreadExecutors());
         ActorSystem<?> system = node.system();
         for (String dispatcher : DISPATCHERS) {
             threads.addAll(Collections.nCopies(

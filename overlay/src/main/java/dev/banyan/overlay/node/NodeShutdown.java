@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
 final class NodeShutdown {
     /** The maximum wait for pending disk work. Files that are still open afterwards stay locked for later nodes in the same process. */
-    static final Duration ABANDON_TIME = Duration.ofSeconds(10);
+    static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
 
@@ -48,10 +48,10 @@ final class NodeShutdown {
 
     private final NodeSettings settings;
     private final Components node;
-    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final AtomicBoolean begun = new AtomicBoolean();
     private final AtomicBoolean usesLibraryThreads = new AtomicBoolean(true);
     private final CompletableFuture<Done> finished = new CompletableFuture<>();
-    private final CompletionStage<Done> ended = Callbacks.handOver(finished);
+    private final CompletionStage<Done> ended = Callbacks.onCallbackThread(finished);
 
     NodeShutdown(NodeSettings settings, Components node) {
         this.settings = settings;
@@ -60,7 +60,7 @@ final class NodeShutdown {
     }
 
     boolean hasBegun() {
-        return stopped.get();
+        return begun.get();
     }
 
     /** Completes on a callback thread when the node has stopped. */
@@ -74,7 +74,7 @@ final class NodeShutdown {
      * @param why the failure that {@link #ended} reports; null if the application closes the node
      */
     void close(@Nullable OverlayException why) {
-        if (!stopped.compareAndSet(false, true)) {
+        if (!begun.compareAndSet(false, true)) {
             CompletableFuture<?> otherClose = finished.handle((done, failure) -> done);
             await(
                     "finish stopping",
@@ -91,7 +91,7 @@ final class NodeShutdown {
     }
 
     private void leave(@Nullable OverlayException why) {
-        node.groups().forEach(group -> group.unreachable().close());
+        node.groups().forEach(group -> group.unreachableMembers().close());
         node.control().beginStop();
         stopDeployments();
         // Close the hooks before leaving the groups, so that the senders of the files can still be notified.
@@ -121,7 +121,7 @@ final class NodeShutdown {
 
     /** Stops without notifying other nodes. */
     void crash() {
-        if (!stopped.compareAndSet(false, true)) {
+        if (!begun.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -143,13 +143,13 @@ final class NodeShutdown {
     }
 
     private void stopAbruptly() {
-        node.groups().forEach(GroupMember::cut);
-        node.groups().forEach(group -> group.unreachable().abandon());
+        node.groups().forEach(GroupMember::stopAbruptly);
+        node.groups().forEach(group -> group.unreachableMembers().abandon());
         node.control().beginStop();
         stopDeployments();
         node.services().transfers().whenStarted(started -> started.hooks().abandon());
         node.mail().stop();
-        node.links().reset();
+        node.links().resetSockets();
         abandonTransfers();
         node.groups().forEach(group -> group.lifecycle().abandon());
         node.links().abort();
@@ -164,7 +164,7 @@ final class NodeShutdown {
                 .ifPresent(started -> await(
                         "release the resources of its transfers",
                         started.factory().abandonAll(),
-                        ABANDON_TIME));
+                        ABANDON_TIMEOUT));
     }
 
     /** Must precede stopping the hooks, so that an interrupted hook does not count as failed. */
@@ -176,10 +176,10 @@ final class NodeShutdown {
     private void stopThreads() {
         node.groups()
                 .forEach(group ->
-                        await("close its durable topics", group.durableTopics().stop(), ABANDON_TIME));
+                        await("close its durable topics", group.durableTopics().stop(), ABANDON_TIMEOUT));
         node.clock().stop();
         node.timer().shutdownNow();
-        await("finish the maintenance of its certificate", node.trust().stopMaintenance(), ABANDON_TIME);
+        await("finish the maintenance of its certificate", node.trust().stopMaintenance(), ABANDON_TIMEOUT);
         node.trust().stop();
         node.services().fetch().whenStarted(started -> started.close());
         node.services().disk().close();
@@ -192,7 +192,11 @@ final class NodeShutdown {
         try {
             future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("node {} could not {} within {}; stopping anyway", settings.name(), what, Durations.text(timeout));
+            LOG.warn(
+                    "node {} could not {} within {}; stopping anyway",
+                    settings.name(),
+                    what,
+                    Durations.format(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {

@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.platform.NativeLibraries;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.threads.LibraryThreads;
-import dev.banyan.overlay.files.hook.HookProgram;
+import dev.banyan.overlay.files.hook.HookProgramValidator;
 import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.group.records.RecordFiles;
 import dev.banyan.overlay.group.records.RecordService;
@@ -60,22 +60,24 @@ final class NodeStartup {
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
         NodeConfig.refuseUnknownKeys(configured);
-        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(configured, environment)));
+        Config config = DirectMemory.fit(PekkoConfig.applyLightMode(Enrolment.prepare(configured, environment)));
         Section banyan = Section.at(config, "banyan");
         NodeSettings settings = NodeSettings.from(banyan, network);
         NodeDirectories.of(banyan, settings).prepare();
-        settings.stateDirectory().ifPresent(Scratch::offer);
-        NativeLibraries.prepare().ifPresent(problem -> LOG.warn("node {}: {}", settings.name(), problem));
-        HookProgram.check(banyan.section("receive"));
+        settings.stateDirectory().ifPresent(Scratch::setFallback);
+        NativeLibraries.configureNettyDirectory()
+                .ifPresent(problem -> LOG.warn("node {}: {}", settings.name(), problem));
+        HookProgramValidator.requireExecutable(banyan.section("receive"));
         Exposure.warn(settings);
-        Enrolment.foreignToken(config, environment).ifPresent(text -> LOG.warn("node {}: {}", settings.name(), text));
+        Enrolment.foreignTokenWarning(config, environment)
+                .ifPresent(text -> LOG.warn("node {}: {}", settings.name(), text));
         Optional<StateDirectory> state =
-                settings.stateDirectory().map(directory -> StateDirectory.take(directory, settings.name()));
+                settings.stateDirectory().map(directory -> StateDirectory.acquire(directory, settings.name()));
         Optional<NodeTls> tls = Optional.empty();
         try {
             Optional<NodeCredentials> credentials = NodeCredentials.read(banyan, settings, enrolment);
             tls = credentials.map(NodeCredentials::tls);
-            tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.library()));
+            tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.libraryName()));
             List<DurableRecord> records = state.isEmpty()
                     ? List.of()
                     : RecordService.load(
@@ -102,7 +104,7 @@ final class NodeStartup {
             List<DurableRecord> records,
             Optional<StateDirectory> state,
             ControlPlane control) {
-        Deque<Runnable> undo = new ArrayDeque<>(List.of(() -> control.terminate(NodeShutdown.ABANDON_TIME)));
+        Deque<Runnable> undo = new ArrayDeque<>(List.of(() -> control.terminate(NodeShutdown.ABANDON_TIMEOUT)));
         OverlayNode node;
         try {
             node = new OverlayNode(settings, credentials, records, state, control, undo::push);

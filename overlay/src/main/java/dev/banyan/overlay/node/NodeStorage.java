@@ -40,13 +40,13 @@ public final class NodeStorage {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
     /** The minimum pause between two measurements of disk usage for the metrics. */
-    private static final long MEASURE_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long MIN_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The pause also lasts at least this many times as long as the last measurement took. */
-    private static final int REST_FACTOR = 100;
+    private static final int PAUSE_FACTOR = 100;
 
     private static final Duration FIRST_MEASUREMENT_WAIT = Duration.ofSeconds(1);
-    private static final String TOPICS = "topics";
+    private static final String TOPICS_DIRECTORY = "topics";
 
     private final NodeSettings settings;
     private final Collection<GroupMember> groups;
@@ -55,7 +55,7 @@ public final class NodeStorage {
     private final Set<Path> fullDirectories = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
-    private final CompletableFuture<SortedMap<String, Long>> measured = new CompletableFuture<>();
+    private final CompletableFuture<SortedMap<String, Long>> firstMeasurement = new CompletableFuture<>();
     private volatile SortedMap<String, Long> bytesByKind = new TreeMap<>();
     private volatile long nextMeasureNanos = System.nanoTime();
 
@@ -65,8 +65,8 @@ public final class NodeStorage {
         this.groups = groups;
         this.budget = new DiskBudget(settings.storage());
         this.disk = disk;
-        budget.add(new LazyReceivedArea());
-        budget.add(this::stateItems);
+        budget.addArea(new LazyReceivedArea());
+        budget.addArea(this::stateItems);
     }
 
     public DiskBudget budget() {
@@ -112,8 +112,10 @@ public final class NodeStorage {
 
     private List<Path> versionDirectories() {
         Stream<Path> own = settings.stateDirectory().stream()
-                .flatMap(state ->
-                        ContentIndex.list(state.resolve(DeploymentService.OWN_STORES), Integer.MAX_VALUE).stream());
+                .flatMap(
+                        state -> ContentIndex.list(
+                                state.resolve(DeploymentService.DEPLOYER_VERSIONS_DIRECTORY), Integer.MAX_VALUE)
+                                .stream());
         return normalized(Stream.concat(receiveDirectories(), own));
     }
 
@@ -136,10 +138,10 @@ public final class NodeStorage {
         List<Path> others = directories();
         return normalized(settings.stateDirectory().stream()).stream()
                 .flatMap(state -> ContentIndex.list(state, Integer.MAX_VALUE).stream())
-                .filter(path -> !path.endsWith(DeploymentService.OWN_STORES)
+                .filter(path -> !path.endsWith(DeploymentService.DEPLOYER_VERSIONS_DIRECTORY)
                         && !path.endsWith(PatchResources.SENT_DIRECTORY)
                         && others.stream().noneMatch(other -> other.startsWith(path)))
-                .map(path -> StoredItem.kept(kindOf(path), "", List.of(path)))
+                .map(path -> StoredItem.protectedItem(kindOf(path), "", List.of(path)))
                 .toList();
     }
 
@@ -147,7 +149,7 @@ public final class NodeStorage {
         if (stateEntry.endsWith(DeploymentService.REGISTRY_UPLOADS)) {
             return StorageKind.PARTIAL;
         }
-        return stateEntry.endsWith(TOPICS) ? StorageKind.TOPICS : StorageKind.STATE;
+        return stateEntry.endsWith(TOPICS_DIRECTORY) ? StorageKind.TOPICS : StorageKind.STATE;
     }
 
     /** Measures the usage now. Blocking. */
@@ -155,15 +157,16 @@ public final class NodeStorage {
         long startNanos = System.nanoTime();
         // The stores of durable topics may have a file system of their own.
         StorageUsage usage = budget.usage(Stream.concat(
-                        directories().stream(), settings.stateDirectory().map(state -> state.resolve(TOPICS)).stream())
+                        directories().stream(),
+                        settings.stateDirectory().map(state -> state.resolve(TOPICS_DIRECTORY)).stream())
                 .toList());
         SortedMap<String, Long> sums = new TreeMap<>();
         Stream.of(StorageKind.values()).forEach(kind -> sums.put(kind.text(), 0L));
         usage.entries().forEach(entry -> sums.merge(entry.kind(), entry.bytes(), Long::sum));
         bytesByKind = sums;
-        measured.complete(sums);
+        firstMeasurement.complete(sums);
         long endNanos = System.nanoTime();
-        nextMeasureNanos = endNanos + Math.max(MEASURE_EVERY_NANOS, REST_FACTOR * (endNanos - startNanos));
+        nextMeasureNanos = endNanos + Math.max(MIN_PAUSE_NANOS, PAUSE_FACTOR * (endNanos - startNanos));
         return usage;
     }
 
@@ -180,14 +183,15 @@ public final class NodeStorage {
         if (System.nanoTime() - nextMeasureNanos >= 0) {
             runUnlessRunning(isMeasuring, this::usage);
         }
-        return measured.isDone()
+        return firstMeasurement.isDone()
                 ? CompletableFuture.completedFuture(bytesByKind)
-                : measured.copy()
+                : firstMeasurement
+                        .copy()
                         .completeOnTimeout(bytesByKind, FIRST_MEASUREMENT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Evicts content if free space is below the reserve or usage is above the limit, and logs a full disk. Does not block. */
-    void maintain() {
+    void enforceBudget() {
         runUnlessRunning(isMaintaining, () -> {
             directories().forEach(this::restoreReserve);
             budget.restoreLimit();

@@ -62,7 +62,7 @@ public final class NodeTrust {
             return cluster.map(CoreCluster::cores).orElse(List.of());
         }
 
-        Stream<RevocationPaths> paths() {
+        Stream<RevocationPaths> revocationPaths() {
             return groups.stream()
                     .map(group -> new RevocationPaths(
                             settings.name(),
@@ -81,7 +81,7 @@ public final class NodeTrust {
     private final Revocations revocations;
 
     /** The latest run of {@link #maintain(NodeCredentials)}; guarded by this object. */
-    private CompletableFuture<Void> maintained = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> maintenanceRun = CompletableFuture.completedFuture(null);
 
     private volatile Runnable issuerMaintenance = () -> {};
     private volatile List<X509Certificate> knownAuthorities;
@@ -126,7 +126,7 @@ public final class NodeTrust {
     /** The latest record in which a CA announces the {@link IssuerLocation}. */
     public CompletableFuture<Optional<DurableRecord>> issuerRecord() {
         return records.query(
-                table -> table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.AUTHORITY)));
+                table -> table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.CA_PREFIX)));
     }
 
     /** Empty without certificates. */
@@ -135,8 +135,8 @@ public final class NodeTrust {
     }
 
     /** Returns a message if this node's certificate is known to be revoked, or a peer has refused it as revoked. */
-    Optional<String> refusal() {
-        return tls().flatMap(own -> own.trust().covering(own.signer().certificate()).stream()
+    Optional<String> revocationMessage() {
+        return tls().flatMap(own -> own.trust().revocationsCovering(own.signer().certificate()).stream()
                         .findFirst())
                 .map(revocation -> "the certificate of this node was revoked at "
                         + revocation.at().truncatedTo(ChronoUnit.SECONDS))
@@ -155,19 +155,19 @@ public final class NodeTrust {
      * @param nodes the enrolled nodes, all of which a revocation must reach, regardless of their groups
      * @param maintenance runs periodically, and may block
      */
-    public void serve(
+    public void becomeIssuer(
             EnrolmentPort port,
             Function<byte[], EnrolResponse> own,
             Supplier<List<Target>> nodes,
             Runnable maintenance) {
         issuerMaintenance = maintenance;
-        revocations.includeEnrolled(nodes);
+        revocations.setEnrolledNodes(nodes);
         certificate.useLocalIssuer(own);
         wiring.links().attach(port);
     }
 
     /** Reconciles records with the node at a link address, in the background. */
-    public void visit(String address) {
+    public void reconcileWith(String address) {
         exchange.visit(address);
     }
 
@@ -185,7 +185,7 @@ public final class NodeTrust {
         if (stopped) {
             return;
         }
-        own.watch().look();
+        own.watch().poll();
         List<X509Certificate> authorities = own.tls().trust().trusted();
         if (!authorities.equals(knownAuthorities)) {
             knownAuthorities = authorities;
@@ -197,7 +197,7 @@ public final class NodeTrust {
     }
 
     private synchronized void startMaintenance(NodeCredentials own, Executor blocking) {
-        if (stopped || !maintained.isDone()) {
+        if (stopped || !maintenanceRun.isDone()) {
             return;
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -208,14 +208,14 @@ public final class NodeTrust {
                 done.complete(null);
             }
         });
-        maintained = done;
+        maintenanceRun = done;
     }
 
     /** Prevents further maintenance. Completes when the current run, which may write to the state directory, has ended. */
     synchronized CompletableFuture<Void> stopMaintenance() {
         stopped = true;
         certificate.stop();
-        return maintained;
+        return maintenanceRun;
     }
 
     /** Call after {@link #stopMaintenance}. */
@@ -237,14 +237,14 @@ public final class NodeTrust {
 
         @Override
         public void stored(DurableRecord record) {
-            if (record.id().isOfAuthority() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
+            if (record.id().isAuthoredByCa() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
                 var unused = issuerRecord().thenAccept(winner -> winner.ifPresent(certificate::issuerAnnounced));
             }
         }
 
         @Override
-        public void held(String peer, Predicate<RecordStamp> which) {
-            revocations.held(peer, which);
+        public void peerHolds(String peer, Predicate<RecordStamp> which) {
+            revocations.confirmedBy(peer, which);
         }
     }
 }

@@ -76,14 +76,14 @@ import org.slf4j.LoggerFactory;
 public final class OverlayNode implements Overlay {
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
 
-    private static final PauseLog PAUSES = new PauseLog();
+    private static final PauseLog PAUSE_LOG = new PauseLog();
 
     private static final int KNOWN_PEERS_MAX = 10_000;
 
     private final NodeSettings settings;
     private final NodeId self;
     private final Optional<StateDirectory> state;
-    private final Optional<CertificateWatch> certificates;
+    private final Optional<CertificateWatch> certificateWatch;
     private final NodeTrust trust;
     private long lastIncarnation;
     private volatile boolean hasLeftGroups;
@@ -126,7 +126,7 @@ public final class OverlayNode implements Overlay {
             ControlPlane control,
             Consumer<Runnable> undo) {
         this.settings = settings;
-        this.certificates = credentials.map(NodeCredentials::watch);
+        this.certificateWatch = credentials.map(NodeCredentials::watch);
         this.clock = settings.edge().isEdge()
                 ? new LoopClock(settings.localPause(), this::paused)
                 : new RunningClock(System::nanoTime, settings.localPause(), this::paused);
@@ -137,8 +137,8 @@ public final class OverlayNode implements Overlay {
         nextIncarnation();
         this.links = startLinks(credentials.flatMap(NodeCredentials::enrolment));
         undo.accept(links::abort);
-        this.self = control.identity(lastIncarnation, dataAddress());
-        links.identify(self);
+        this.self = control.nodeId(lastIncarnation, dataAddress());
+        links.setSelf(self);
         this.disk = new DiskPool(settings.disk(), settings.name());
         this.timer = NodeTimer.of(settings.name(), settings.light());
         undo.accept(disk::close);
@@ -147,7 +147,7 @@ public final class OverlayNode implements Overlay {
         undo.accept(clock::stop);
 
         this.cluster = control.cluster(state, dataAddress());
-        links.starvedWhile(clock::isStarved);
+        links.setStarvedCondition(clock::isStarved);
         this.trust = new NodeTrust(
                 new NodeTrust.Wiring(
                         settings,
@@ -165,16 +165,17 @@ public final class OverlayNode implements Overlay {
         if (credentials.isPresent()) {
             timer.scheduleWithFixedDelay(
                     () -> trust.maintain(Callbacks.POOL, mail),
-                    CertificateWatch.LOOK_EVERY.toMillis(),
-                    CertificateWatch.LOOK_EVERY.toMillis(),
+                    CertificateWatch.POLL_INTERVAL.toMillis(),
+                    CertificateWatch.POLL_INTERVAL.toMillis(),
                     TimeUnit.MILLISECONDS);
         }
         this.limits = new NodeLimits(
                 settings.link().upLimitBitsPerSecond(),
                 settings.link().downLimitBitsPerSecond(),
                 settings.bulk().sourceLimitBitsPerSecond());
-        this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
-        this.crossSiteLimit = links.pacer(links.nextLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
+        this.sourceLimit = links.newPacer(links.nextFileLoop(), limits.sourceBitsPerSecond());
+        this.crossSiteLimit =
+                links.newPacer(links.nextFileLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
         this.storage = new NodeStorage(settings, groups.values(), disk);
         this.services = NodeFeatures.services(
                 settings,
@@ -192,9 +193,11 @@ public final class OverlayNode implements Overlay {
     }
 
     private LinkService startLinks(Optional<EnrolmentPort> enrolment) {
-        NodeId provisional = control.identity(
+        NodeId provisional = control.nodeId(
                 lastIncarnation,
-                settings.link().listen().advertised(settings.link().listen().port()));
+                settings.link()
+                        .listen()
+                        .advertisedAddress(settings.link().listen().port()));
         LinkService.Wiring wiring = new LinkService.Wiring(
                 settings.link(),
                 new Identity(settings.cluster(), provisional),
@@ -236,7 +239,7 @@ public final class OverlayNode implements Overlay {
     }
 
     private void paused(Duration pause) {
-        PAUSES.paused(System.nanoTime(), pause);
+        PAUSE_LOG.recordPause(System.nanoTime(), pause);
     }
 
     RunningClock.Pauses pauses() {
@@ -262,16 +265,16 @@ public final class OverlayNode implements Overlay {
     void begin() {
         trust.exchange().catchUp();
         control.join(new ControlPlane.Node(
-                self, state, clock, clock::isStarved, groups.values(), links, mail, this::giveUp));
+                self, state, clock, clock::isStarved, groups.values(), links, mail, this::stopOnFatalError));
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
         var unused = timer.scheduleWithFixedDelay(
-                storage::maintain, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                storage::enforceBudget, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Stops the node after a fatal error, which {@link #ended} reports to the application. */
-    private void giveUp(String reason) {
+    private void stopOnFatalError(String reason) {
         LOG.error("node {} is stopping: {}", name(), reason);
         LibraryThreads.daemon("banyan-" + name() + "-end", () -> shutdown.close(new OverlayException(reason)))
                 .start();
@@ -308,7 +311,9 @@ public final class OverlayNode implements Overlay {
     @Override
     public String dataAddress() {
         return settings.edge().inbound()
-                ? settings.link().listen().advertised(links.boundAddress().getPort())
+                ? settings.link()
+                        .listen()
+                        .advertisedAddress(links.boundAddress().getPort())
                 : NodeId.outbound(settings.name(), 0).displayAddress();
     }
 
@@ -320,13 +325,13 @@ public final class OverlayNode implements Overlay {
      * Calls {@code follower} with the current ActorSystem, and again with each one that replaces it. The calls can come
      * from any thread, one at a time. Blocks while a replacement is in progress.
      */
-    public void followControl(Consumer<ActorSystem<?>> follower) {
-        control.follow(follower);
+    public void followActorSystem(Consumer<ActorSystem<?>> follower) {
+        control.followActorSystem(follower);
     }
 
     /** Returns the object that reloads the certificates; empty without TLS. */
-    public Optional<CertificateWatch> certificates() {
-        return certificates;
+    public Optional<CertificateWatch> certificateWatch() {
+        return certificateWatch;
     }
 
     public NodeTrust trust() {
@@ -338,7 +343,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** Returns the HTTP client, cache and threads for downloads. */
-    public FetchResources origins() {
+    public FetchResources fetchResources() {
         return services.fetch().get();
     }
 
@@ -348,7 +353,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** The event loops and the timer, each of which has one thread. */
-    List<Executor> ownThreads() {
+    List<Executor> singleThreadExecutors() {
         List<Executor> threads = new ArrayList<>(links.loops());
         threads.add(timer);
         return threads;
@@ -356,7 +361,7 @@ public final class OverlayNode implements Overlay {
 
     /** The event loops, the timer and the dispatcher of the actors, none of which may block. */
     public List<Executor> eventLoops() {
-        List<Executor> loops = ownThreads();
+        List<Executor> loops = singleThreadExecutors();
         loops.add(system().executionContext());
         return loops;
     }
@@ -389,7 +394,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** The number of queued and running disk tasks. */
-    int diskTasks() {
+    int diskTaskCount() {
         return disk.pendingTasks();
     }
 
@@ -397,8 +402,8 @@ public final class OverlayNode implements Overlay {
         return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 
-    long unknownMail() {
-        return control.unknownMail();
+    long unknownMessageCount() {
+        return control.unknownMessageCount();
     }
 
     ActorSystem<?> system() {
@@ -435,7 +440,7 @@ public final class OverlayNode implements Overlay {
     public synchronized NodeLimits changeLimits(UnaryOperator<NodeLimits> change) {
         NodeLimits changed = change.apply(limits);
         limits = changed;
-        links.limit(changed.upBitsPerSecond(), changed.downBitsPerSecond());
+        links.setRateLimits(changed.upBitsPerSecond(), changed.downBitsPerSecond());
         sourceLimit.rate(changed.sourceBitsPerSecond());
         applyLimits(groups.values());
         LOG.info(
@@ -466,19 +471,19 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public CompletionStage<List<Metric>> metrics() {
-        return Callbacks.handOver(reporter.metrics());
+        return Callbacks.onCallbackThread(reporter.metrics());
     }
 
     @Override
     public CompletionStage<ClusterView> cluster() {
-        return Callbacks.handOver(control.view());
+        return Callbacks.onCallbackThread(control.view());
     }
 
     /** Whether the other core nodes have responded to this node; on an edge node, whether any seed is responding. */
-    public CompletionStage<Boolean> hasResponses() {
+    public CompletionStage<Boolean> hasClusterResponded() {
         return cluster.isPresent()
                 ? CompletableFuture.completedStage(!cluster.get().awaitsResponses())
-                : Callbacks.handOver(mail.hasSeed());
+                : Callbacks.onCallbackThread(mail.hasSeed());
     }
 
     @Override
@@ -489,8 +494,8 @@ public final class OverlayNode implements Overlay {
     @Override
     public CompletionStage<Group> join(String group) {
         GroupMember known = groups.get(group);
-        GroupMember member = known != null && known.lifecycle().isLeftByApplication() ? known : member(group);
-        return member.lifecycle().isLeftByApplication()
+        GroupMember member = known != null && known.lifecycle().wasLeftByApplication() ? known : member(group);
+        return member.lifecycle().wasLeftByApplication()
                 ? removeWhenStopped(member).thenCompose(done -> join(group))
                 : member.joined();
     }
@@ -547,13 +552,13 @@ public final class OverlayNode implements Overlay {
                 mail.channel(
                         group,
                         core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))),
-                sender -> cluster.isPresent() && cluster.get().refuses(sender.address()));
+                sender -> cluster.isPresent() && cluster.get().isOutdatedMember(sender.address()));
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
                 GroupMember.join(group, incarnations.begin(isRejoin), services, incarnations, channel, system);
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
-            links.left(incarnations.current, group);
+            links.removeSelfInGroup(incarnations.current, group);
             var unused = removeWhenStopped(member);
         });
         return member;
@@ -570,8 +575,8 @@ public final class OverlayNode implements Overlay {
 
         GroupHost begin(boolean isRejoin) {
             if (isRejoin) {
-                current = control.identity(nextIncarnation(), dataAddress());
-                links.joinedAs(current, group);
+                current = control.nodeId(nextIncarnation(), dataAddress());
+                links.setSelfInGroup(current, group);
             }
             return new GroupHost(
                     current,
@@ -581,7 +586,7 @@ public final class OverlayNode implements Overlay {
                     settings.transfer(),
                     publisherNumbers,
                     control::treeChanged,
-                    OverlayNode.this::giveUp,
+                    OverlayNode.this::stopOnFatalError,
                     !isRejoin
                             && cluster.filter(own -> !own.hasEdges()).isPresent()
                             && settings.seeds().isEmpty()
@@ -598,13 +603,13 @@ public final class OverlayNode implements Overlay {
         }
 
         @Override
-        public GroupHost next() {
+        public GroupHost nextHost() {
             return begin(true);
         }
 
         @Override
-        public void later(Duration wait, Consumer<ControlSystem> task) {
-            control.startLater(wait, task);
+        public void schedule(Duration wait, Consumer<ControlSystem> task) {
+            control.runLater(wait, task);
         }
     }
 

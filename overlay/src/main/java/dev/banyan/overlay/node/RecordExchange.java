@@ -25,10 +25,10 @@ final class RecordExchange {
      * The maximum interval between pulls (visits to a random anchor). Pulls are the fallback for a revocation that
      * none of the {@link RevocationPaths} has delivered. Each pull costs a core node one handshake.
      */
-    private static final Duration PULL_EVERY = Duration.ofMinutes(5);
+    private static final Duration PULL_INTERVAL = Duration.ofMinutes(5);
 
     /** A node on a metered connection pulls less often, because each pull transfers about 7 kB. */
-    private static final Duration METERED_PULL_EVERY = Duration.ofHours(1);
+    private static final Duration METERED_PULL_INTERVAL = Duration.ofHours(1);
 
     private static final int CATCH_UP_PEERS_MAX = 4;
     private static final int CONFIRMATION_PEERS_MAX = 16;
@@ -46,7 +46,7 @@ final class RecordExchange {
     }
 
     private long nextPullNanos() {
-        long nanos = (wiring.settings().group().metered() ? METERED_PULL_EVERY : PULL_EVERY).toNanos();
+        long nanos = (wiring.settings().group().metered() ? METERED_PULL_INTERVAL : PULL_INTERVAL).toNanos();
         return System.nanoTime() + ThreadLocalRandom.current().nextLong(nanos / 2, nanos);
     }
 
@@ -99,13 +99,13 @@ final class RecordExchange {
                 .toList();
     }
 
-    /** The link addresses to which an edge node keeps links open in order to receive revocations; see {@link RevocationPaths#standby}. */
+    /** The link addresses to which an edge node keeps links open in order to receive revocations; see {@link RevocationPaths#standbyAddresses}. */
     Set<String> standbyAddresses() {
         if (wiring.settings().group().metered()) {
             return Set.of();
         }
-        return wiring.paths()
-                .flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
+        return wiring.revocationPaths()
+                .flatMap(group -> group.standbyAddresses(!wiring.linkAddress().isEmpty(), anchors()).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -143,8 +143,8 @@ final class RecordExchange {
         if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
             var unused = visitAnchors().thenAccept(responded -> {
                 if (!responded) {
-                    wiring.paths()
-                            .flatMap(RevocationPaths::peers)
+                    wiring.revocationPaths()
+                            .flatMap(RevocationPaths::peerAddresses)
                             .distinct()
                             .limit(CONFIRMATION_PEERS_MAX)
                             .forEach(this::visit);

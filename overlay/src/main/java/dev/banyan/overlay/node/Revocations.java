@@ -56,7 +56,7 @@ public final class Revocations {
     }
 
     /** Sets the source of the nodes that the issuer has enrolled, all of which a revocation must reach. */
-    void includeEnrolled(Supplier<List<Target>> nodes) {
+    void setEnrolledNodes(Supplier<List<Target>> nodes) {
         enrolled = nodes;
     }
 
@@ -101,16 +101,16 @@ public final class Revocations {
      * duty of the revoked node's parent ({@code cutsTree} is true there) and of the sentinels, which {@link RevocationPaths} chooses.
      */
     void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
-        List<RevocationPaths> watched = wiring.paths()
+        List<RevocationPaths> guardedGroups = wiring.revocationPaths()
                 .filter(group -> revokesMember(revocation, group) && group.isSentinel())
                 .toList();
-        if (!cutsTree && watched.isEmpty()) {
+        if (!cutsTree && guardedGroups.isEmpty()) {
             return;
         }
         // Sentinels are needed because a revoked root has no parent to deliver the revocation. The sentinels of a site
         // behind NAT deliver only within that site.
         Predicate<Target> isServed = target -> cutsTree
-                || watched.stream()
+                || guardedGroups.stream()
                         .anyMatch(group ->
                                 group.natSite().isEmpty() || group.natSite().contains(target.name()));
         sweepOf(record)
@@ -125,9 +125,9 @@ public final class Revocations {
     }
 
     /** Records the peer's confirmation of each revocation whose stamp matches {@code which}. */
-    void held(String peer, Predicate<RecordStamp> which) {
+    void confirmedBy(String peer, Predicate<RecordStamp> which) {
         synchronized (sweeps) {
-            sweeps.values().forEach(sweep -> sweep.held(peer, which));
+            sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, which));
         }
     }
 

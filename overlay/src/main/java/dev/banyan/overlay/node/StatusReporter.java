@@ -125,7 +125,7 @@ final class StatusReporter {
                 uptimeSeconds(),
                 pauses(node.pauses()),
                 membership(group.name(), cluster, tree),
-                place(tree),
+                treePosition(tree),
                 traffic(),
                 topics,
                 group.slowReceivers().stream()
@@ -134,7 +134,7 @@ final class StatusReporter {
                         .toList(),
                 (int) running,
                 Collections.frequency(states, TransferStatus.State.COMPLETE),
-                ends(group.history().outcomeCounts()),
+                transferOutcomes(group.history().outcomeCounts()),
                 fetched(node.servedBytes()),
                 progress(transfers, group.history().activity()),
                 resources,
@@ -162,7 +162,7 @@ final class StatusReporter {
                 node.settings()
                         .topic()
                         .permissions()
-                        .namesOutside(
+                        .unknownNames(
                                 group.memberIds().stream().map(NodeId::name).toList()),
                 group.topicsRestrictedElsewhere());
     }
@@ -185,7 +185,7 @@ final class StatusReporter {
     }
 
     Optional<NodeStatus.Certificate> certificate() {
-        return node.certificates()
+        return node.certificateWatch()
                 .map(watch -> certificate(watch, node.trust().tls().orElseThrow()));
     }
 
@@ -196,8 +196,8 @@ final class StatusReporter {
                 expiry.subject(),
                 expiry.at().toString(),
                 expiry.daysLeft(now),
-                expiry.isNear(now),
-                watch.obstacle().orElse(null),
+                expiry.needsRenewal(now),
+                watch.loadError().orElse(null),
                 tls.signer().certificate().getSerialNumber().toString(16),
                 node.trust()
                         .renewalStatus()
@@ -207,15 +207,15 @@ final class StatusReporter {
                                 Math.max(0, Duration.between(status.due(), now).toSeconds()),
                                 status.problem().orElse(null)))
                         .orElse(null),
-                tls.trust().revocationCount(),
-                node.trust().refusal().orElse(null));
+                tls.trust().revokedNameCount(),
+                node.trust().revocationMessage().orElse(null));
     }
 
     private static NodeStatus.Fetched fetched(ServedBytes served) {
         return new NodeStatus.Fetched(served.from(From.STORE), served.from(From.GROUP), served.from(From.ORIGIN));
     }
 
-    private static NodeStatus.TransferEnds ends(OutcomeCounter.Counts counts) {
+    private static NodeStatus.TransferEnds transferOutcomes(OutcomeCounter.Counts counts) {
         return new NodeStatus.TransferEnds(byName(counts.sent()), byName(counts.received()));
     }
 
@@ -249,13 +249,13 @@ final class StatusReporter {
     private NodeStatus.Resources resources(List<NodeStatus.Disk> space, SortedMap<String, Long> stored) {
         LoopStalls stalls = node.linkCounters().stalls();
         SortedMap<String, Expiry> certificates = new TreeMap<>();
-        node.trust().tls().map(NodeTls::ends).ifPresent(ends -> {
+        node.trust().tls().map(NodeTls::expiries).ifPresent(ends -> {
             certificates.put("node", ends.own());
             ends.authority().ifPresent(end -> certificates.put("authority", end));
         });
         return new NodeStatus.Resources(
                 space,
-                node.diskTasks(),
+                node.diskTaskCount(),
                 PlatformDependent.usedDirectMemory(),
                 PlatformDependent.maxDirectMemory(),
                 stalls.count(),
@@ -292,7 +292,7 @@ final class StatusReporter {
                         .toList());
     }
 
-    private static NodeStatus.Place place(TreeSnapshot tree) {
+    private static NodeStatus.Place treePosition(TreeSnapshot tree) {
         return new NodeStatus.Place(
                 tree.root().orElse(null),
                 tree.parent().orElse(null),
@@ -316,7 +316,7 @@ final class StatusReporter {
                 limits.downBitsPerSecond(),
                 limits.sourceBitsPerSecond(),
                 byName(counters.ended()),
-                counters.messagesIgnored() + node.unknownMail(),
+                counters.messagesIgnored() + node.unknownMessageCount(),
                 counters.protocolErrors(),
                 counters.distrusted());
     }

@@ -24,18 +24,19 @@ final class UnreachablePoll {
     static void start(
             ScheduledExecutorService timer, boolean isEdge, ControlPlane control, Collection<GroupMember> groups) {
         Runnable poll = () -> {
-            joined(groups).forEach(UnreachableMembers::observeTable);
+            ofJoinedGroups(groups).forEach(UnreachableMembers::observeTable);
             if (!isEdge) {
                 control.view()
                         .thenAcceptAsync(
-                                cluster -> joined(groups).forEach(members -> members.observeCluster(cluster)), timer);
+                                cluster -> ofJoinedGroups(groups).forEach(members -> members.observeCluster(cluster)),
+                                timer);
             }
         };
         int seconds = isEdge ? EDGE_PERIOD_SECONDS : CORE_PERIOD_SECONDS;
         var unused = timer.scheduleWithFixedDelay(poll, seconds, seconds, TimeUnit.SECONDS);
     }
 
-    private static Stream<UnreachableMembers> joined(Collection<GroupMember> groups) {
-        return groups.stream().filter(group -> !group.lifecycle().isLeft()).map(GroupMember::unreachable);
+    private static Stream<UnreachableMembers> ofJoinedGroups(Collection<GroupMember> groups) {
+        return groups.stream().filter(group -> !group.lifecycle().hasLeft()).map(GroupMember::unreachableMembers);
     }
 }

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether the messages of one publisher have reached the members that they were meant for. One check at a time, on any thread. */
 final class DeliveryCheck {
     private static final Duration SURVEY_TIMEOUT_MAX = Duration.ofSeconds(10);
-    private static final int NAMES_MAX = 10;
+    private static final int LISTED_NAMES_MAX = 10;
 
     /**
      * The publisher's requirements for an acknowledgement.
      *
      * @param everyMember whether every subscribing or selected member must have each message
      */
-    record Demand(boolean everyMember, int minMembers, Duration timeout) {}
+    record Requirement(boolean everyMember, int minMembers, Duration timeout) {}
 
     /**
      * The outcome for some consecutive messages.
@@ -45,14 +45,14 @@ final class DeliveryCheck {
     private final TopicWiring wiring;
     private final PublisherId publisher;
     private final PublisherRecipients recipients;
-    private final Demand demand;
+    private final Requirement requirement;
     private volatile @Nullable Survey survey;
 
-    DeliveryCheck(TopicWiring wiring, PublisherId publisher, PublisherRecipients recipients, Demand demand) {
+    DeliveryCheck(TopicWiring wiring, PublisherId publisher, PublisherRecipients recipients, Requirement requirement) {
         this.wiring = wiring;
         this.publisher = publisher;
         this.recipients = recipients;
-        this.demand = demand;
+        this.requirement = requirement;
     }
 
     /**
@@ -60,7 +60,7 @@ final class DeliveryCheck {
      *
      * @param newest the highest message number with a report, so that all waiting checks share one survey
      */
-    CompletionStage<Verdict> judge(LiveEffect.ReceiptReady report, long newest) {
+    CompletionStage<Verdict> evaluate(LiveEffect.ReceiptReady report, long newest) {
         if (recipients.isEverybody()) {
             return CompletableFuture.completedStage(verdict(report, report.members(), report.departed(), List.of()));
         }
@@ -70,7 +70,7 @@ final class DeliveryCheck {
                 .filter(gone -> selected.contains(gone.member().name())
                         || named.contains(gone.member().name())
                         // The labels of a member that has gone are no longer known.
-                        || (gone.cause() != Departed.Cause.DEMOTED && recipients.followsLabels()))
+                        || (gone.cause() != Departed.Cause.DEMOTED && recipients.usesLabels()))
                 .toList();
         if (selected.isEmpty() || report.members() == 0) {
             return CompletableFuture.completedStage(verdict(report, 0, departed, named));
@@ -78,7 +78,7 @@ final class DeliveryCheck {
         return answers(selected, report.number(), newest)
                 .thenApply(answers -> {
                     Set<String> confirmed = selected.stream()
-                            .filter(member -> SubscriberSurvey.covers(answers, member, report.number()))
+                            .filter(member -> SubscriberSurvey.isConfirmedBy(answers, member, report.number()))
                             .filter(member -> departed.stream()
                                     .noneMatch(gone -> gone.member().name().equals(member)))
                             .collect(Collectors.toSet());
@@ -105,7 +105,7 @@ final class DeliveryCheck {
     private CompletionStage<GatheredAnswers<String>> answers(List<String> selected, long number, long newest) {
         Survey last = survey;
         if (last == null || last.number() < number || !last.members().equals(selected)) {
-            Duration timeout = Collections.min(List.of(demand.timeout(), SURVEY_TIMEOUT_MAX));
+            Duration timeout = Collections.min(List.of(requirement.timeout(), SURVEY_TIMEOUT_MAX));
             last = new Survey(newest, selected, wiring.survey().ask(wiring.topic(), publisher, selected, timeout));
             survey = last;
         }
@@ -117,11 +117,11 @@ final class DeliveryCheck {
         List<Receipt.Departed> departed =
                 gone.stream().map(DeliveryCheck::departed).toList();
         Optional<String> problem;
-        if (members < demand.minMembers()) {
-            problem = Optional.of(
-                    "has reached only " + members + " of the " + demand.minMembers() + " required subscribing members");
-        } else if (demand.everyMember()) {
-            problem = shortfall(report, members, departed, unconfirmed)
+        if (members < requirement.minMembers()) {
+            problem = Optional.of("has reached only " + members + " of the " + requirement.minMembers()
+                    + " required subscribing members");
+        } else if (requirement.everyMember()) {
+            problem = describeShortfall(report, members, departed, unconfirmed)
                     .map(
                             text -> text
                                     + (members == 0
@@ -133,16 +133,17 @@ final class DeliveryCheck {
         return new Verdict(members, departed, !report.sameRoot(), problem);
     }
 
-    private Optional<String> shortfall(
+    private Optional<String> describeShortfall(
             LiveEffect.ReceiptReady report, int members, List<Receipt.Departed> departed, List<String> unconfirmed) {
         String reached = "is confirmed by " + members + (members == 1 ? " member" : " members");
         if (!departed.isEmpty()) {
             return Optional.of(reached + ", but not by "
                     + NameList.abbreviated(
-                            departed.stream().map(DeliveryCheck::describe).toList(), NAMES_MAX));
+                            departed.stream().map(DeliveryCheck::describe).toList(), LISTED_NAMES_MAX));
         }
         if (!unconfirmed.isEmpty()) {
-            return Optional.of(reached + ", but by no subscriber on " + NameList.abbreviated(unconfirmed, NAMES_MAX));
+            return Optional.of(
+                    reached + ", but by no subscriber on " + NameList.abbreviated(unconfirmed, LISTED_NAMES_MAX));
         }
         if (members == 0) {
             return Optional.of("has reached no subscriber"
@@ -150,7 +151,7 @@ final class DeliveryCheck {
                             ? ""
                             : ", because this node has not met another member of its group; check its seeds"));
         }
-        return report.partitioned() && (recipients.isEverybody() || recipients.followsLabels())
+        return report.partitioned() && (recipients.isEverybody() || recipients.usesLabels())
                 ? Optional.of(reached + ", but others are unreachable and may subscribe too (see 'banyan tree')")
                 : Optional.empty();
     }

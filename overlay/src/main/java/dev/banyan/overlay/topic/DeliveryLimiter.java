@@ -56,7 +56,7 @@ final class DeliveryLimiter<T> {
     }
 
     /** Keeps the undecoded form of the message that is delivered next. */
-    synchronized void read(DeadLetters.Original message) {
+    synchronized void keepOriginal(DeadLetters.Original message) {
         original = message;
     }
 
@@ -113,16 +113,16 @@ final class DeliveryLimiter<T> {
             wiring.subscription()
                     .attempts()
                     .begin(message.publisher(), message.number(), limit.attempts())
-                    .thenAccept(this::counted);
+                    .thenAccept(this::onAttemptCounted);
         }
     }
 
-    private synchronized void counted(int earlierAttempts) {
+    private synchronized void onAttemptCounted(int earlierAttempts) {
         if (earlierAttempts < limit.attempts()) {
             attempt = earlierAttempts + 1;
             state = State.COUNTED;
             if (stopped) {
-                retract();
+                retractAttempt();
             }
             wiring.callbacks().execute(this::wakeReader);
         } else if (!stopped) {
@@ -134,10 +134,10 @@ final class DeliveryLimiter<T> {
         DeadLetters.Original message = Objects.requireNonNull(original);
         wiring.deadLetters()
                 .publish(message, attempts)
-                .whenCompleteAsync((receipt, error) -> moved(message, error), wiring.callbacks());
+                .whenCompleteAsync((receipt, error) -> onDeadLetterDone(message, error), wiring.callbacks());
     }
 
-    private synchronized void moved(DeadLetters.Original message, @Nullable Throwable error) {
+    private synchronized void onDeadLetterDone(DeadLetters.Original message, @Nullable Throwable error) {
         if (error == null) {
             LOG.warn("moved {} to the dead-letter topic {}", message, limit.deadLetterTopic());
             wiring.subscription().acknowledge(Objects.requireNonNull(held));
@@ -190,12 +190,12 @@ final class DeliveryLimiter<T> {
     synchronized void stop(boolean orderly) {
         stopped = true;
         if (state == State.COUNTED || (orderly && state == State.DELIVERED)) {
-            retract();
+            retractAttempt();
         }
         wakeReader();
     }
 
-    private void retract() {
+    private void retractAttempt() {
         DeadLetters.Original message = Objects.requireNonNull(original);
         wiring.subscription().attempts().retract(message.publisher(), message.number());
         state = State.WAITING;

@@ -57,7 +57,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
             subscription.cancel(); // rule 2.5
             return;
         }
-        publisher.awaitEnd(wakeLater);
+        publisher.whenStopped(wakeLater);
         drain();
     }
 
@@ -117,8 +117,8 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         OutgoingMessage message = held;
         if (message != null) {
             while (!publisher.offer(message, null)) {
-                publisher.stopAwaitingRoom(wakeLater);
-                if (publisher.awaitRoom(message.bytes(), wakeLater)) {
+                publisher.removeRoomWaiter(wakeLater);
+                if (publisher.addRoomWaiter(message.bytes(), wakeLater)) {
                     return;
                 }
             }

@@ -37,7 +37,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         FeedSubscription.<Delivery<T>>start(
                         "topic " + wiring.topic(),
                         wake -> subscription.new DemandLimitedFeed(wiring, codec, options, wake),
-                        delivery -> subscription.next(subscriber, delivery))
+                        delivery -> subscription.deliver(subscriber, delivery))
                 .ended()
                 .whenCompleteAsync(
                         (done, failure) -> subscription.end(subscriber, failure),
@@ -68,7 +68,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         }
     }
 
-    private void next(Flow.Subscriber<? super Delivery<T>> subscriber, Delivery<T> delivery) {
+    private void deliver(Flow.Subscriber<? super Delivery<T>> subscriber, Delivery<T> delivery) {
         try {
             subscriber.onNext(delivery);
         } catch (Throwable e) {

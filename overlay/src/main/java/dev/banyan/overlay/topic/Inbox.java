@@ -21,7 +21,7 @@ final class Inbox implements SubscriberListener {
     @FunctionalInterface
     interface Event {
         /** Applies the event, and passes on the ownership of its buffer. */
-        void applyTo(Reception<?> reception);
+        void applyTo(DeliveryDecoder<?> decoder);
 
         /** Releases the buffer of an event that will not be applied. */
         default void drop() {}
@@ -29,8 +29,8 @@ final class Inbox implements SubscriberListener {
 
     private record Bytes(StreamId stream, ByteBuf bytes) implements Event {
         @Override
-        public void applyTo(Reception<?> reception) {
-            reception.delivered(stream, bytes);
+        public void applyTo(DeliveryDecoder<?> decoder) {
+            decoder.delivered(stream, bytes);
         }
 
         @Override
@@ -62,7 +62,7 @@ final class Inbox implements SubscriberListener {
     }
 
     /** Requests a wake-up at the next event. Returns false if an event has arrived meanwhile. */
-    boolean sleep() {
+    boolean trySleep() {
         asleep.set(true);
         return events.isEmpty() || !asleep.compareAndSet(true, false);
     }
@@ -101,7 +101,7 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
-        enqueue(reception -> reception.started(stream, at, fromNumber));
+        enqueue(decoder -> decoder.started(stream, at, fromNumber));
     }
 
     @Override
@@ -111,36 +111,36 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
-        enqueue(reception -> reception.gap(stream, resume, reason));
+        enqueue(decoder -> decoder.gap(stream, resume, reason));
     }
 
     @Override
     public void ended(StreamId stream, EndCause cause) {
-        enqueue(reception -> reception.ended(stream, cause));
+        enqueue(decoder -> decoder.ended(stream, cause));
     }
 
     @Override
     public void interrupted() {
-        enqueue(reception -> reception.interrupted(false));
+        enqueue(decoder -> decoder.interrupted(false));
     }
 
     @Override
     public void storesInterrupted() {
-        enqueue(reception -> reception.interrupted(true));
+        enqueue(decoder -> decoder.interrupted(true));
     }
 
     @Override
     public void cursorMoved(String cursor) {
-        enqueue(reception -> reception.cursorMoved(cursor));
+        enqueue(decoder -> decoder.cursorMoved(cursor));
     }
 
     @Override
     public void replayEnded() {
-        enqueue(Reception::replayEnded);
+        enqueue(DeliveryDecoder::replayEnded);
     }
 
     @Override
     public void closed(String reason, boolean failure) {
-        enqueue(reception -> reception.closed(reason, failure));
+        enqueue(decoder -> decoder.closed(reason, failure));
     }
 }

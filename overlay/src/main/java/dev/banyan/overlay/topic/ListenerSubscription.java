@@ -59,14 +59,14 @@ final class ListenerSubscription<T> implements Subscription {
         // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
         // event loop out until the reader is open.
         synchronized (subscription.reader) {
-            subscription.work();
+            subscription.deliverAvailable();
             subscription.reader.open(options);
         }
         return subscription;
     }
 
     /** Returns a listener that passes messages and gaps to their own callbacks, and ignores the ends of publishers. */
-    static <T> BiConsumer<String, Delivery<T>> dispatch(
+    static <T> BiConsumer<String, Delivery<T>> dispatcher(
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
         Objects.requireNonNull(onMessage, "onMessage");
@@ -80,14 +80,14 @@ final class ListenerSubscription<T> implements Subscription {
         };
     }
 
-    /** Runs or schedules {@link #work}. Called by the event loop, or by a thread that cancels. */
+    /** Runs or schedules {@link #deliverAvailable}. Called by the event loop, or by a thread that cancels. */
     private void wake() {
         if (inEventLoop) {
             synchronized (reader) {
-                work();
+                deliverAvailable();
             }
         } else {
-            wiring.runtime().listeners().execute(this::work);
+            wiring.runtime().listeners().execute(this::deliverAvailable);
         }
     }
 
@@ -109,7 +109,7 @@ final class ListenerSubscription<T> implements Subscription {
     @Override
     public void cancel() {
         cancelled = true;
-        reader.end();
+        reader.requestEnd();
     }
 
     @Override
@@ -119,7 +119,7 @@ final class ListenerSubscription<T> implements Subscription {
     }
 
     /** Prepares for the node's shutdown. Returns {@link #ended}, unless this listener itself is stopping the node. */
-    Optional<CompletableFuture<Done>> stopping() {
+    Optional<CompletableFuture<Done>> prepareShutdown() {
         if (reader.isDurable()) {
             // The undelivered messages of a durable name stay in the stores.
             cancel();
@@ -135,7 +135,7 @@ final class ListenerSubscription<T> implements Subscription {
         } catch (Exception e) {
             if (errorHandler.isPresent()) {
                 errorHandler.get().accept(delivery, e);
-            } else if (reader.retries(delivery)) {
+            } else if (reader.canRetry(delivery)) {
                 LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
             } else {
                 if (e instanceof MissedMessagesException missed && missed.isPermanent()) {
@@ -145,7 +145,7 @@ final class ListenerSubscription<T> implements Subscription {
                 }
                 throw e;
             }
-            if (reader.retries(delivery)) {
+            if (reader.canRetry(delivery)) {
                 reader.retry();
                 return;
             }
@@ -154,7 +154,7 @@ final class ListenerSubscription<T> implements Subscription {
     }
 
     /** Calls never overlap, because the reader calls {@link #wake} only after it has run out of deliveries. */
-    private void work() {
+    private void deliverAvailable() {
         CALLING.set(this);
         try {
             while (!cancelled) {

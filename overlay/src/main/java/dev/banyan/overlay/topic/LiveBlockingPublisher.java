@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 /** Adds blocking to a {@link LivePublisher}. Thread-safe. */
 final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     /** Extra time for the publisher to report its own timeout, which has more details. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
     private final LivePublisher<T> publisher;
     private final LongSupplier nanoClock;
@@ -53,7 +53,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
         OutgoingMessage message = publisher.encode(value, headers);
         CompletableFuture<Receipt> receipt = new CompletableFuture<>();
         offerWhenThereIsRoom(message, () -> publisher.offer(message, receipt));
-        return Await.result(receipt, publisher.timeout().plus(GRACE));
+        return Await.result(receipt, publisher.timeout().plus(TIMEOUT_MARGIN));
     }
 
     private void offerWhenThereIsRoom(OutgoingMessage message, BooleanSupplier offer) {
@@ -64,7 +64,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
             if (!inTime) {
                 throw new OverlayException(
                         "the message was not published: the buffer of publisher " + publisher.name()
-                                + " has been full for " + Durations.text(publisher.timeout())
+                                + " has been full for " + Durations.format(publisher.timeout())
                                 + "; look for a stalled subscriber in Group.journal(), or raise the timeout in PublisherOptions");
             }
             inTime = waitForRoom(message.bytes(), deadlineNanos - nanoClock.getAsLong());
@@ -76,7 +76,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
         CountDownLatch room = new CountDownLatch(1);
         Runnable wake = room::countDown;
         try {
-            return !publisher.awaitRoom(bytes, wake) || room.await(timeoutNanos, TimeUnit.NANOSECONDS);
+            return !publisher.addRoomWaiter(bytes, wake) || room.await(timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OverlayException(
@@ -84,7 +84,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
                             + publisher.name() + " was full",
                     e);
         } finally {
-            publisher.stopAwaitingRoom(wake);
+            publisher.removeRoomWaiter(wake);
         }
     }
 
@@ -92,13 +92,13 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     public void waitForSubscribers(int count, Duration timeout) {
         String method = "BlockingPublisher.waitForSubscribers";
         NonBlockingThread.rejectBlocking(method);
-        Duration atMost = Durations.timeoutOf(method, timeout);
-        Await.result(publisher.awaitSubscribers(count, atMost), atMost.plus(GRACE));
+        Duration atMost = Durations.checkedTimeout(method, timeout);
+        Await.result(publisher.awaitSubscribers(count, atMost), atMost.plus(TIMEOUT_MARGIN));
     }
 
     @Override
     public void close() {
         NonBlockingThread.rejectBlocking("BlockingPublisher.close");
-        Await.result(publisher.close(), publisher.timeout().plus(GRACE));
+        Await.result(publisher.close(), publisher.timeout().plus(TIMEOUT_MARGIN));
     }
 }

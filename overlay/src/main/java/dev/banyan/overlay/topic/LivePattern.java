@@ -42,7 +42,7 @@ final class LivePattern<T> implements TopicPattern<T> {
     @Override
     public Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
-                new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options), TopicDelivery::new));
+                new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checkStart(options), TopicDelivery::new));
     }
 
     @Override
@@ -58,7 +58,7 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
-        return onMessage(SubscribeOptions.latest(), onMessage, MissedMessagesException::check);
+        return onMessage(SubscribeOptions.latest(), onMessage, MissedMessagesException::throwOrWarn);
     }
 
     @Override
@@ -66,15 +66,15 @@ final class LivePattern<T> implements TopicPattern<T> {
             SubscribeOptions options,
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
-        return start(ListenOptions.of(options), ListenerSubscription.dispatch(onMessage, onGap));
+        return start(ListenOptions.of(options), ListenerSubscription.dispatcher(onMessage, onGap));
     }
 
     private Subscription start(ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
-        return ListenerSubscription.start(wiring, codec, checked(options), listener);
+        return ListenerSubscription.start(wiring, codec, checkStart(options), listener);
     }
 
     /** Rejects a start at a message number above 1: a number from one topic would silently skip messages of the other topics. */
-    private ListenOptions checked(ListenOptions options) {
+    private ListenOptions checkStart(ListenOptions options) {
         if (options.basic().start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
             throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()
                     + ": each publisher of each topic has its own numbers; use SubscribeOptions.from(1) and skip the"

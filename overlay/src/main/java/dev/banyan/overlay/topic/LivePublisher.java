@@ -40,7 +40,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
     private static final String NO_CONTACT =
             "this node has not met another member of its group, so nobody has received it; check its seeds";
-    private static final String WITHOUT_STORE =
+    private static final String NO_STORE_HINT =
             "; to publish without waiting for a store, use --ack sent (ack=sent, AckRequirement.none())";
 
     private final Object lock = new Object();
@@ -56,15 +56,15 @@ final class LivePublisher<T> implements Publisher<T> {
 
     private final Outbox outbox;
     private final PendingReceipts receipts = new PendingReceipts();
-    private final List<Runnable> awaitingRoom = new ArrayList<>();
-    private final List<Runnable> awaitingEnd = new ArrayList<>();
-    private boolean receiptWanted;
+    private final List<Runnable> roomWaiters = new ArrayList<>();
+    private final List<Runnable> stopWaiters = new ArrayList<>();
+    private boolean batchNeedsReport;
 
     private boolean timerRunning;
     private Runnable cancelTimer = () -> {};
 
     /** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
-    private @Nullable Runnable withheld;
+    private @Nullable Runnable withheldAck;
 
     private Optional<String> stopReason = Optional.empty();
     private @Nullable CompletableFuture<Done> closed;
@@ -80,7 +80,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private int awaitingVerdictCount;
 
     /** The error of the first failed verdict. {@link #close} also fails with it. */
-    private volatile @Nullable OverlayException shortfall;
+    private volatile @Nullable OverlayException verdictError;
 
     /** The number and the end offset of the last message that was written to the stream. */
     private long handedNumber;
@@ -93,7 +93,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private volatile long reportedNumber;
 
     /** Null until an acknowledgement has required stored copies. */
-    private @Nullable StoredAcks stored;
+    private @Nullable StoredAcks storedAcks;
 
     /** The first message that was published without requesting a receipt. {@link #close} waits for the stored copies of this and all later messages. */
     private long firstWithoutReceipt = Long.MAX_VALUE;
@@ -112,7 +112,7 @@ final class LivePublisher<T> implements Publisher<T> {
         this.awaitsStore = storedCopies == 0
                         && requirement.awaitsStore()
                         && wiring.durable().isPresent()
-                ? wiring.durable().get().presence(wiring.topic())
+                ? wiring.durable().get().storedCheck(wiring.topic())
                 : () -> storedCopies > 0;
         this.recipients = new PublisherRecipients(
                 options.receivers(), wiring.resolver(), wiring.runtime().nanoClock());
@@ -123,12 +123,12 @@ final class LivePublisher<T> implements Publisher<T> {
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
-            this.id = Reception.publisherOf(stream.stream());
+            this.id = DeliveryDecoder.publisherOf(stream.stream());
             this.check = new DeliveryCheck(
                     wiring,
                     id,
                     recipients,
-                    new DeliveryCheck.Demand(options.ack() == Ack.ALL, requirement.minMembers(), timeout));
+                    new DeliveryCheck.Requirement(options.ack() == Ack.ALL, requirement.minMembers(), timeout));
         }
     }
 
@@ -202,24 +202,24 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Flushes the outbox and closes the stream. The result completes when the last message is acknowledged. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private CompletableFuture<Done> end(String why) {
-        handOver(outbox.take());
+        writeBatch(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();
-        boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheld != null;
+        boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheldAck != null;
         if (outbox.number() > 0 && (isPending || awaitsStore.getAsBoolean())) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
             last.whenComplete((receipt, failure) -> {
-                Throwable first = shortfall == null ? failure : shortfall;
+                Throwable first = verdictError == null ? failure : verdictError;
                 if (first == null) {
                     done.complete(Done.getInstance());
                 } else {
                     done.completeExceptionally(first);
                 }
             });
-            PendingReceipts.Waiting waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
+            PendingReceipts.Pending waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
             if (!isPending || reportedNumber == outbox.number()) {
                 settleAfter(List.of(waiting), verdict);
             } else {
-                await(waiting);
+                addPending(waiting);
                 askForReport();
             }
         } else {
@@ -231,7 +231,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     OutgoingMessage encode(T value, Headers headers) {
-        return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, recipients.entries()));
+        return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, recipients.headerEntries()));
     }
 
     /** The maximum number of pending receipts. One more is reserved for {@link #close}. */
@@ -240,19 +240,19 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Registers a task to run when the buffer may have room. Returns false instead if the caller should retry at once. */
-    boolean awaitRoom(int messageBytes, Runnable task) {
+    boolean addRoomWaiter(int messageBytes, Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent() || outbox.hasRoomFor(messageBytes)) {
                 return false;
             }
-            awaitingRoom.add(task);
+            roomWaiters.add(task);
             return true;
         }
     }
 
-    void stopAwaitingRoom(Runnable task) {
+    void removeRoomWaiter(Runnable task) {
         synchronized (lock) {
-            awaitingRoom.remove(task);
+            roomWaiters.remove(task);
         }
     }
 
@@ -262,12 +262,12 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Runs the task when the publisher has stopped. */
-    void awaitEnd(Runnable task) {
+    void whenStopped(Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent()) {
                 task.run();
             } else {
-                awaitingEnd.add(task);
+                stopWaiters.add(task);
             }
         }
     }
@@ -294,25 +294,25 @@ final class LivePublisher<T> implements Publisher<T> {
                 return false;
             }
             if (receipt != null) {
-                checkReceiptRoom();
+                checkReceiptLimit();
             }
-            if (outbox.isFullFor(message.bytes())) {
-                handOver(outbox.take());
+            if (outbox.needsNewBatch(message.bytes())) {
+                writeBatch(outbox.take());
             }
             outbox.add(message, micros);
             if (receipt != null) {
-                receiptWanted = ack == Ack.ALL;
-                await(waiting(outbox.number(), receipt));
+                batchNeedsReport = ack == Ack.ALL;
+                addPending(waiting(outbox.number(), receipt));
             } else {
                 firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
             }
-            handOver(outbox.takeDue());
+            writeBatch(outbox.takeIfDue());
             return true;
         }
     }
 
-    private void checkReceiptRoom() {
-        int pending = receipts.size() + awaitingVerdictCount + (stored == null ? 0 : stored.pending());
+    private void checkReceiptLimit() {
+        int pending = receipts.size() + awaitingVerdictCount + (storedAcks == null ? 0 : storedAcks.pending());
         if (pending >= receiptsMax()) {
             throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
@@ -320,26 +320,26 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void startGatheringOrHandOver() {
+    private void gatherOrWriteBatch() {
         Duration gather = wiring.settings().gather();
         if (!gather.isZero() && outbox.tryBeginGathering()) {
-            stream.after(gather, () -> {
+            stream.runAfter(gather, () -> {
                 synchronized (lock) {
                     outbox.endGathering();
-                    handOver(outbox.takeDue());
+                    writeBatch(outbox.takeIfDue());
                 }
             });
         }
-        handOver(outbox.takeDue());
+        writeBatch(outbox.takeIfDue());
     }
 
     /** Writes a batch to the stream. Its messages reach a member together, so they share one report. */
-    private void handOver(Optional<ByteBuf> batch) {
+    private void writeBatch(Optional<ByteBuf> batch) {
         if (batch.isEmpty()) {
             return;
         }
-        boolean needsReport = receiptWanted || requestedNumber == reportedNumber;
-        receiptWanted = false;
+        boolean needsReport = batchNeedsReport || requestedNumber == reportedNumber;
+        batchNeedsReport = false;
         handedNumber = outbox.number();
         handedEnd = outbox.end();
         outbox.startTiming(wiring.runtime().nanoClock().getAsLong());
@@ -353,16 +353,16 @@ final class LivePublisher<T> implements Publisher<T> {
     private void askForReport() {
         if (ack == Ack.ALL && requestedNumber < handedNumber) {
             requestedNumber = handedNumber;
-            stream.askReceipt(handedNumber, handedEnd);
+            stream.requestReceipt(handedNumber, handedEnd);
         }
     }
 
-    private PendingReceipts.Waiting waiting(long from, CompletableFuture<Receipt> receipt) {
+    private PendingReceipts.Pending waiting(long from, CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
-        return new PendingReceipts.Waiting(from, outbox.number(), outbox.end(), deadline, receipt);
+        return new PendingReceipts.Pending(from, outbox.number(), outbox.end(), deadline, receipt);
     }
 
-    private void await(PendingReceipts.Waiting waiting) {
+    private void addPending(PendingReceipts.Pending waiting) {
         receipts.add(waiting);
         if (!timerRunning) {
             timerRunning = true;
@@ -384,8 +384,8 @@ final class LivePublisher<T> implements Publisher<T> {
             fail(
                     receipts.takeOverdue(now),
                     waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
-                            + " of publisher " + name() + " within " + Durations.text(timeout)
-                            + (withheld == null
+                            + " of publisher " + name() + " within " + Durations.format(timeout)
+                            + (withheldAck == null
                                     ? "; the message was published and may still reach all subscribers"
                                     : "; " + NO_CONTACT)));
             timerRunning = !receipts.isIdle();
@@ -397,13 +397,13 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void fail(List<PendingReceipts.Waiting> waiting, Function<PendingReceipts.Waiting, OverlayException> why) {
+    private void fail(List<PendingReceipts.Pending> waiting, Function<PendingReceipts.Pending, OverlayException> why) {
         if (!waiting.isEmpty()) {
             callbacks.execute(() -> waiting.forEach(next -> next.receipt().completeExceptionally(why.apply(next))));
         }
     }
 
-    private void settleAfter(List<PendingReceipts.Waiting> waiting, CompletionStage<Verdict> next) {
+    private void settleAfter(List<PendingReceipts.Pending> waiting, CompletionStage<Verdict> next) {
         awaitingVerdictCount += waiting.size();
         verdict = next.thenApply(known -> {
             synchronized (lock) {
@@ -415,11 +415,11 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Completes receipts whose delivery is decided, or lets them wait for the stored copies. Under the lock. */
-    private void settle(List<PendingReceipts.Waiting> waiting, Verdict delivery) {
+    private void settle(List<PendingReceipts.Pending> waiting, Verdict delivery) {
         if (delivery.problem().isPresent()) {
             String problem = delivery.problem().get();
-            if (shortfall == null) {
-                shortfall = new OverlayException("a message of publisher " + name() + " " + problem);
+            if (verdictError == null) {
+                verdictError = new OverlayException("a message of publisher " + name() + " " + problem);
             }
             fail(
                     waiting,
@@ -433,11 +433,11 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void awaitCopies(PendingReceipts.Waiting waiting, Verdict delivery) {
-        if (stored == null) {
-            stored = wiring.durable()
+    private void awaitCopies(PendingReceipts.Pending waiting, Verdict delivery) {
+        if (storedAcks == null) {
+            storedAcks = wiring.durable()
                     .orElseThrow()
-                    .acknowledgements(stream.stream(), Math.max(1, storedCopies), timeout, callbacks);
+                    .newAckTracker(stream.stream(), Math.max(1, storedCopies), timeout, callbacks);
         }
         CompletableFuture<Integer> copies = new CompletableFuture<>();
         copies.whenComplete((count, failure) -> {
@@ -448,13 +448,13 @@ final class LivePublisher<T> implements Publisher<T> {
                         .completeExceptionally(
                                 storedCopies > 0
                                         ? failure
-                                        : new OverlayException(failure.getMessage() + WITHOUT_STORE));
+                                        : new OverlayException(failure.getMessage() + NO_STORE_HINT));
             }
         });
-        stored.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
+        storedAcks.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
     }
 
-    private void succeed(PendingReceipts.Waiting waiting, int members, Verdict delivery) {
+    private void succeed(PendingReceipts.Pending waiting, int members, Verdict delivery) {
         waiting.receipt()
                 .complete(new Receipt(
                         wiring.topic(),
@@ -469,8 +469,8 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Runs a cumulative acknowledgement, or withholds it while this node has met no member that could have the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
-        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
-            withheld = null;
+        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.hasNoSubscribers()) {
+            withheldAck = null;
             acknowledgement.run();
             releaseTimer();
         } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
@@ -479,17 +479,17 @@ final class LivePublisher<T> implements Publisher<T> {
                     waiting -> new OverlayException(
                             "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
         } else {
-            if (withheld == null) {
+            if (withheldAck == null) {
                 wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
             }
-            withheld = acknowledgement;
+            withheldAck = acknowledgement;
         }
     }
 
     private void retryWithheld() {
         synchronized (lock) {
-            Runnable acknowledgement = withheld;
-            withheld = null;
+            Runnable acknowledgement = withheldAck;
+            withheldAck = null;
             if (acknowledgement != null) {
                 acknowledge(acknowledgement);
             }
@@ -501,14 +501,14 @@ final class LivePublisher<T> implements Publisher<T> {
         stopReason = Optional.of(why);
         releaseTimer();
         audience.ended("the publisher has stopped: " + why);
-        awaitingEnd.forEach(Runnable::run);
-        awaitingEnd.clear();
+        stopWaiters.forEach(Runnable::run);
+        stopWaiters.clear();
         wakeRoomWaiters();
     }
 
     private void wakeRoomWaiters() {
-        awaitingRoom.forEach(Runnable::run);
-        awaitingRoom.clear();
+        roomWaiters.forEach(Runnable::run);
+        roomWaiters.clear();
     }
 
     private OverlayException stoppedError() {
@@ -528,7 +528,7 @@ final class LivePublisher<T> implements Publisher<T> {
         public void written(long offset) {
             synchronized (lock) {
                 outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
-                startGatheringOrHandOver();
+                gatherOrWriteBatch();
                 if (ack == Ack.SENT) {
                     acknowledge(() -> settle(receipts.takeWritten(offset), Verdict.SENT));
                 }
@@ -547,14 +547,14 @@ final class LivePublisher<T> implements Publisher<T> {
                 }
                 settleAfter(
                         receipts.takeUpTo(report.number()),
-                        verdict.thenCompose(previous -> check.judge(report, reportedNumber)));
+                        verdict.thenCompose(previous -> check.evaluate(report, reportedNumber)));
                 releaseTimer();
             }
         }
 
         @Override
-        public void audience(int members) {
-            audience.changed(members);
+        public void subscriberCountChanged(int members) {
+            audience.setMemberCount(members);
         }
 
         @Override
@@ -574,11 +574,11 @@ final class LivePublisher<T> implements Publisher<T> {
                     stop(reason);
                 }
 
-                if (stored != null) {
-                    stored.fail(reason);
+                if (storedAcks != null) {
+                    storedAcks.fail(reason);
                 }
 
-                OverlayException error = stoppedError(withheld == null ? reason : reason + ", and " + NO_CONTACT);
+                OverlayException error = stoppedError(withheldAck == null ? reason : reason + ", and " + NO_CONTACT);
 
                 fail(receipts.takeAll(), waiting -> error);
                 releaseTimer();

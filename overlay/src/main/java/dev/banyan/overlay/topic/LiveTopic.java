@@ -109,7 +109,7 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
         return ListenerSubscription.start(
-                wiring, codec, options, dispatch(onMessage, gap -> MissedMessagesException.check(name(), gap)));
+                wiring, codec, options, dispatcher(onMessage, gap -> MissedMessagesException.throwOrWarn(name(), gap)));
     }
 
     @Override
@@ -117,7 +117,7 @@ final class LiveTopic<T> implements Topic<T> {
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return ListenerSubscription.start(wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
+        return ListenerSubscription.start(wiring, codec, ListenOptions.of(options), dispatcher(onMessage, onGap));
     }
 
     @Override
@@ -126,14 +126,14 @@ final class LiveTopic<T> implements Topic<T> {
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
         return ListenerSubscription.startInEventLoop(
-                wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
+                wiring, codec, ListenOptions.of(options), dispatcher(onMessage, onGap));
     }
 
-    private static <T> BiConsumer<String, Delivery<T>> dispatch(
+    private static <T> BiConsumer<String, Delivery<T>> dispatcher(
             Consumer<? super Delivery.Message<T>> onMessage, Consumer<? super Delivery.Gap<T>> onGap) {
         Objects.requireNonNull(onMessage, "onMessage");
         Objects.requireNonNull(onGap, "onGap");
-        return ListenerSubscription.dispatch(
+        return ListenerSubscription.dispatcher(
                 (topic, message) -> onMessage.accept(message), (topic, gap) -> onGap.accept(gap));
     }
 }

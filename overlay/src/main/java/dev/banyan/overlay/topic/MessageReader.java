@@ -19,7 +19,7 @@ final class MessageReader {
         /** The input has no further complete message. */
         NOTHING,
         MESSAGE,
-        /** A fragmented message was dropped, because it exceeded the limit of {@link PartialMessages}. */
+        /** A fragmented message was dropped, because it exceeded the limit of {@link ReassemblyBudget}. */
         LOST
     }
 
@@ -35,12 +35,12 @@ final class MessageReader {
     private static final ByteBuffer EMPTY = ByteBuffer.wrap(NO_BYTES);
     private static final int INITIAL_BODY_BYTES = 4096;
 
-    private final PartialMessages partials;
+    private final ReassemblyBudget budget;
     private final byte[] partialHeader = new byte[MessageFormat.HEADER_BYTES];
     private int partialHeaderBytes;
 
     /** The current input; null once it is consumed. */
-    private @Nullable ByteBuf offered;
+    private @Nullable ByteBuf inputBuffer;
 
     private byte[] input = NO_BYTES;
     private ByteBuffer inputView = EMPTY;
@@ -60,25 +60,25 @@ final class MessageReader {
     private long micros;
     private ByteBuffer bodyView = EMPTY;
 
-    MessageReader(PartialMessages partials) {
-        this.partials = partials;
+    MessageReader(ReassemblyBudget budget) {
+        this.budget = budget;
     }
 
     /**
      * Discards any partial message, and expects the next input to start after message {@code number}. Messages below
      * {@code wantedFrom} are skipped.
      */
-    void begin(long number, long wantedFrom) {
+    void restartAfter(long number, long wantedFrom) {
         this.number = number;
         this.wantedFrom = wantedFrom;
         discardPartial();
-        drop();
+        releaseInput();
         partialHeaderBytes = 0;
         inBody = false;
     }
 
     void discardPartial() {
-        partials.release(body.length);
+        budget.release(body.length);
         body = NO_BYTES;
     }
 
@@ -87,12 +87,12 @@ final class MessageReader {
      *
      * @param bytes a heap buffer, of which the reader takes ownership
      */
-    void offer(ByteBuf bytes) {
+    void setInput(ByteBuf bytes) {
         if (position < end) {
             throw new IllegalStateException((end - position) + " bytes have not been read yet");
         }
-        drop();
-        offered = bytes;
+        releaseInput();
+        inputBuffer = bytes;
         input = bytes.array();
         inputView = ByteBuffer.wrap(input);
         offset = bytes.arrayOffset() + bytes.readerIndex();
@@ -101,10 +101,10 @@ final class MessageReader {
     }
 
     /** Releases the current input, including its unread bytes. */
-    void drop() {
-        if (offered != null) {
-            offered.release();
-            offered = null;
+    void releaseInput() {
+        if (inputBuffer != null) {
+            inputBuffer.release();
+            inputBuffer = null;
             input = NO_BYTES;
             inputView = EMPTY;
         }
@@ -122,7 +122,7 @@ final class MessageReader {
     }
 
     /** The number of the last message that was found, skipped or lost, or the last number below {@code wantedFrom} if that is higher. */
-    long settled() {
+    long lastPassed() {
         return Math.max(number, wantedFrom - 1);
     }
 
@@ -142,13 +142,13 @@ final class MessageReader {
 
     /** Reads the next message from the input. Throws if the stream is malformed. */
     Found next() throws BadMessageException {
-        if (offered == null) {
+        if (inputBuffer == null) {
             return Found.NOTHING;
         }
         while (inBody || readHeader()) {
             boolean whole = handling == BodyHandling.KEEP ? readBody() : skipBody();
             if (!whole) {
-                drop();
+                releaseInput();
                 return Found.NOTHING;
             }
             inBody = false;
@@ -157,7 +157,7 @@ final class MessageReader {
                 return handling == BodyHandling.KEEP ? Found.MESSAGE : Found.LOST;
             }
         }
-        drop();
+        releaseInput();
         return Found.NOTHING;
     }
 
@@ -228,7 +228,7 @@ final class MessageReader {
             return true;
         }
         int wanted = (int) Math.min(bodyBytes, Math.max(INITIAL_BODY_BYTES, Math.max(bytes, 2L * body.length)));
-        if (!partials.tryReserve(wanted - body.length)) {
+        if (!budget.tryReserve(wanted - body.length)) {
             return false;
         }
         body = Arrays.copyOf(body, wanted);

@@ -13,7 +13,7 @@ final class MissedMessagesException extends OverlayException {
     private final boolean isPermanent;
 
     /** Throws for a gap, but only logs a warning if the gap cannot affect messages whose storage was acknowledged. */
-    static void check(String topic, Delivery.Gap<?> gap) {
+    static void throwOrWarn(String topic, Delivery.Gap<?> gap) {
         if (!gap.sparesStoredMessages()) {
             throw new MissedMessagesException(topic, gap);
         }

@@ -31,14 +31,14 @@ final class Outbox {
 
     private long number;
     private long end;
-    private long handedOver;
+    private long takenEnd;
     private long written;
     /** The exponential moving average of the time that the log takes to accept a batch. */
     private long averageWriteNanos;
     /** The end offset of the batch that is being timed, and the time at which it was taken. */
     private long timedEnd;
 
-    private long timedNanos;
+    private long timedSinceNanos;
 
     /**
      * @param limitBytes the capacity, which a single longer message may exceed
@@ -59,7 +59,7 @@ final class Outbox {
         return end;
     }
 
-    long waitingBytes() {
+    long bufferedBytes() {
         return end - written;
     }
 
@@ -69,15 +69,15 @@ final class Outbox {
     }
 
     boolean hasRoomFor(int messageBytes) {
-        return waitingBytes() == 0 || waitingBytes() + messageBytes <= limitBytes;
+        return bufferedBytes() == 0 || bufferedBytes() + messageBytes <= limitBytes;
     }
 
     /** Whether enough room is free to wake the callers that wait for it. */
     boolean isHalfEmpty() {
-        return waitingBytes() <= limitBytes / 2;
+        return bufferedBytes() <= limitBytes / 2;
     }
 
-    boolean isFullFor(int messageBytes) {
+    boolean needsNewBatch(int messageBytes) {
         return batch != null && batch.readableBytes() + messageBytes > batchBytes;
     }
 
@@ -96,11 +96,11 @@ final class Outbox {
     }
 
     private boolean isIdle() {
-        return written >= handedOver;
+        return written >= takenEnd;
     }
 
     /** Takes the batch if it is full, or if no batch is in flight. While gathering, takes a partial batch only if the buffer is over half full. */
-    Optional<ByteBuf> takeDue() {
+    Optional<ByteBuf> takeIfDue() {
         boolean mayWait = gathering && isHalfEmpty();
         boolean due = batch != null && ((isIdle() && !mayWait) || batch.readableBytes() >= batchBytes);
         return due ? take() : Optional.empty();
@@ -128,22 +128,22 @@ final class Outbox {
         }
         batch = null;
         batchMessages = 0;
-        handedOver = end;
+        takenEnd = end;
         return Optional.ofNullable(taken);
     }
 
     /** Starts timing the batch that was taken last, unless another is being timed. */
     void startTiming(long nowNanos) {
         if (timedEnd <= written) {
-            timedEnd = handedOver;
-            timedNanos = nowNanos;
+            timedEnd = takenEnd;
+            timedSinceNanos = nowNanos;
         }
     }
 
     /** Records that the log has all bytes below an offset. */
     void written(long offset, long nowNanos) {
         if (written < timedEnd && offset >= timedEnd) {
-            averageWriteNanos += (nowNanos - timedNanos - averageWriteNanos) / AVERAGED_BATCHES;
+            averageWriteNanos += (nowNanos - timedSinceNanos - averageWriteNanos) / AVERAGED_BATCHES;
         }
         written = Math.max(written, offset);
     }

@@ -13,47 +13,47 @@ final class PendingReceipts {
      * @param from the first message that must be stored, if the topic is durable
      * @param end the stream offset after message {@code number}
      */
-    record Waiting(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
+    record Pending(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
 
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
     /** Receipts that have timed out. They count against the limit until their acknowledgement arrives. */
-    private final ArrayDeque<Waiting> overdue = new ArrayDeque<>();
+    private final ArrayDeque<Pending> overdue = new ArrayDeque<>();
 
     int size() {
         return queue.size() + overdue.size();
     }
 
-    void add(Waiting waiting) {
+    void add(Pending waiting) {
         queue.add(waiting);
     }
 
-    List<Waiting> takeUpTo(long number) {
+    List<Pending> takeUpTo(long number) {
         return take(waiting -> waiting.number() <= number);
     }
 
     /** Removes and returns the receipts of the messages that end at or below an offset. */
-    List<Waiting> takeWritten(long offset) {
+    List<Pending> takeWritten(long offset) {
         return take(waiting -> waiting.end() <= offset);
     }
 
-    private List<Waiting> take(Predicate<Waiting> isDone) {
+    private List<Pending> take(Predicate<Pending> isDone) {
         while (!overdue.isEmpty() && isDone.test(overdue.element())) {
             overdue.remove();
         }
-        List<Waiting> taken = new ArrayList<>();
+        List<Pending> taken = new ArrayList<>();
         while (!queue.isEmpty() && isDone.test(queue.element())) {
             taken.add(queue.remove());
         }
         return taken;
     }
 
-    List<Waiting> takeAll() {
+    List<Pending> takeAll() {
         return take(waiting -> true);
     }
 
     /** Returns the receipts that have timed out since the last call. */
-    List<Waiting> takeOverdue(long nowNanos) {
-        List<Waiting> taken = new ArrayList<>();
+    List<Pending> takeOverdue(long nowNanos) {
+        List<Pending> taken = new ArrayList<>();
         while (!queue.isEmpty() && queue.element().deadlineNanos() - nowNanos <= 0) {
             taken.add(queue.remove());
         }

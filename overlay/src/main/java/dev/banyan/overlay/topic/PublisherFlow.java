@@ -44,7 +44,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {
-                    work();
+                    advance();
                 }
 
                 @Override
@@ -67,15 +67,15 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         }
 
         @Override
-        boolean mayTakeMore() {
+        boolean mayPull() {
             return receipts.size() < publisher.receiptsMax();
         }
 
         /** Checks the receipts first, because a failed receipt explains why the publisher has stopped. */
         @Override
-        void work() {
+        void advance() {
             if (emitReceipt()) {
-                super.work();
+                super.advance();
                 completeIfDone();
             }
         }
@@ -85,7 +85,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {
                 if (first.isCompletedExceptionally()) {
-                    stop(reason(first));
+                    closeAndFail(reason(first));
                     return false;
                 }
                 if (isAvailable(out)) {
@@ -98,9 +98,9 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
 
         /** The receipts of earlier messages are emitted before the stage fails. */
         @Override
-        void refused(OverlayException why) {
+        void onRefused(OverlayException why) {
             if (receipts.isEmpty()) {
-                stop(why);
+                closeAndFail(why);
             }
         }
 
@@ -115,13 +115,13 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         }
 
         @Override
-        void inputPublished() {
+        void onAllPublished() {
             allPublished = true;
             publisher.close();
         }
 
         @Override
-        void stopped(Throwable cause) {
+        void onFailed(Throwable cause) {
             receipts.clear();
         }
     }

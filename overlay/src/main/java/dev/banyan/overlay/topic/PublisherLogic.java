@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
-    private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
+    private final AsyncCallback<NotUsed> advance = createAsyncCallback(unused -> advance());
 
     @SuppressWarnings("UnnecessaryLambda") // a field, so that the hot path allocates no lambda
-    private final Runnable wake = () -> work.invoke(NotUsed.getInstance());
+    private final Runnable wake = () -> advance.invoke(NotUsed.getInstance());
 
     private @Nullable OutgoingMessage held;
     private boolean inputEnded;
@@ -34,22 +34,22 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
                 try {
                     held = publisher.encode(grab(in), Headers.NONE);
                 } catch (OverlayException e) {
-                    stop(e);
+                    closeAndFail(e);
                     return;
                 }
-                work();
+                advance();
             }
 
             @Override
             public void onUpstreamFinish() {
                 inputEnded = true;
                 setKeepGoing(true);
-                work();
+                advance();
             }
 
             @Override
             public void onUpstreamFailure(Throwable cause) {
-                stop(cause);
+                closeAndFail(cause);
             }
         });
     }
@@ -57,23 +57,23 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
     /** Publishes the message, or returns false if the publisher's buffer has no room for it. */
     abstract boolean offer(OutgoingMessage message);
 
-    abstract boolean mayTakeMore();
+    abstract boolean mayPull();
 
     /** Called when the whole input has been published. Must close the publisher. */
-    abstract void inputPublished();
+    abstract void onAllPublished();
 
     /** Called when the stage fails, after the publisher has been closed. */
-    abstract void stopped(Throwable cause);
+    abstract void onFailed(Throwable cause);
 
-    /** Runs {@link #work} on the stream's thread; from any thread. */
+    /** Runs {@link #advance} on the stream's thread; from any thread. */
     final void wake() {
         wake.run();
     }
 
     @Override
     public final void preStart() {
-        publisher.awaitEnd(wake);
-        work();
+        publisher.whenStopped(wake);
+        advance();
     }
 
     @Override
@@ -81,12 +81,12 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         if (!finished) {
             finished = true;
             publisher.close();
-            stopped(new AbruptStageTerminationException(this));
+            onFailed(new AbruptStageTerminationException(this));
         }
     }
 
     /** Publishes the held message if there is room, and then pulls the next value or finishes. */
-    void work() {
+    void advance() {
         if (finished) {
             return;
         }
@@ -97,31 +97,31 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
             while (held != null) {
                 if (offer(held)) {
                     held = null;
-                } else if (publisher.awaitRoom(held.bytes(), wake)) {
+                } else if (publisher.addRoomWaiter(held.bytes(), wake)) {
                     return;
                 }
             }
         } catch (OverlayException e) {
-            refused(e);
+            onRefused(e);
             return;
         }
         if (inputEnded) {
             finished = true;
-            inputPublished();
-        } else if (mayTakeMore() && !hasBeenPulled(in)) {
+            onAllPublished();
+        } else if (mayPull() && !hasBeenPulled(in)) {
             pull(in);
         }
     }
 
     /** Called when the publisher rejects a message, or has stopped. */
-    void refused(OverlayException why) {
-        stop(why);
+    void onRefused(OverlayException why) {
+        closeAndFail(why);
     }
 
-    final void stop(Throwable cause) {
+    final void closeAndFail(Throwable cause) {
         finished = true;
         publisher.close();
-        stopped(cause);
+        onFailed(cause);
         failStage(cause);
     }
 

@@ -32,11 +32,11 @@ final class PublisherRecipients {
         this.hasSelector = Selector.in(recipients).isPresent();
         this.resolver = resolver;
         this.nanoClock = nanoClock;
-        this.resolved = new Resolved(resolver.named(recipients), failed(), nanoClock.getAsLong());
+        this.resolved = new Resolved(resolver.resolve(recipients), failed(), nanoClock.getAsLong());
     }
 
     /** The entries for a message that is published now; empty for all members. */
-    List<String> entries() {
+    List<String> headerEntries() {
         if (!hasSelector) {
             return recipients;
         }
@@ -48,7 +48,7 @@ final class PublisherRecipients {
         return recipients.isEmpty();
     }
 
-    boolean followsLabels() {
+    boolean usesLabels() {
         return names().size() < recipients.size();
     }
 
@@ -58,7 +58,7 @@ final class PublisherRecipients {
     }
 
     private List<String> failed() {
-        return followsLabels() ? resolver.failed(recipients) : List.of();
+        return usesLabels() ? resolver.failed(recipients) : List.of();
     }
 
     /** The recipients that are listed by name; empty if there is a selector, because a name then only narrows the selection. */
@@ -95,7 +95,7 @@ final class PublisherRecipients {
 
     private List<String> matching(List<String> some) {
         try {
-            return resolver.named(some);
+            return resolver.resolve(some);
         } catch (OverlayException noMatch) {
             return List.of();
         }

@@ -44,12 +44,12 @@ final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<Sin
         }
 
         @Override
-        boolean mayTakeMore() {
+        boolean mayPull() {
             return true;
         }
 
         @Override
-        void inputPublished() {
+        void onAllPublished() {
             publisher.close().whenComplete((closed, failure) -> {
                 if (failure == null) {
                     done.complete(closed);
@@ -61,7 +61,7 @@ final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<Sin
         }
 
         @Override
-        void stopped(Throwable cause) {
+        void onFailed(Throwable cause) {
             done.completeExceptionally(cause);
         }
     }

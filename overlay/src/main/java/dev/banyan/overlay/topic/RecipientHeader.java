@@ -37,12 +37,12 @@ final class RecipientHeader {
         }
     }
 
-    static boolean isIn(Headers headers) {
+    static boolean isPresentIn(Headers headers) {
         return headers.text(HEADER).isPresent();
     }
 
     /** Returns the headers without the recipient header; empty if the message is addressed to other members. */
-    static Optional<Headers> open(Headers headers, RecipientResolver resolver) {
+    static Optional<Headers> stripIfAddressed(Headers headers, RecipientResolver resolver) {
         if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();
         }

@@ -10,7 +10,7 @@ public interface RecipientResolver {
      *
      * @throws OverlayException if one of them matches no member
      */
-    List<String> named(List<String> namesAndLabels);
+    List<String> resolve(List<String> namesAndLabels);
 
     /** The members that have failed in the last 24 hours, and that match by their last known labels. */
     default List<String> failed(List<String> namesAndLabels) {

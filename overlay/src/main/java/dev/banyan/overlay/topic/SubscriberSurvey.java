@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * do not say who subscribes. Any thread.
  */
 final class SubscriberSurvey {
-    private static final String QUERY = QueryService.RESERVED + "subscribers";
+    private static final String QUERY = QueryService.RESERVED_PREFIX + "subscribers";
 
     /** Bounds {@link #delivered}. An evicted publisher gets no confirmation from subscriptions that have ended. */
     private static final int PUBLISHERS_MAX = 1024;
@@ -37,7 +37,7 @@ final class SubscriberSurvey {
 
     void start(QueryService queries) {
         queries.leaveUnsigned(QUERY);
-        Questions<String, String> started = queries.reserved(QUERY, TopicCodec.text(), TopicCodec.text());
+        Questions<String, String> started = queries.reservedQuestions(QUERY, TopicCodec.text(), TopicCodec.text());
         var unused =
                 started.answerLater(query -> CompletableFuture.completedStage(Long.toString(lastCoveredNumber(query))));
         questions = started;
@@ -77,7 +77,7 @@ final class SubscriberSurvey {
     }
 
     /** Whether a member subscribes or has delivered the message. Nodes of 0.3.0 have no responder, and are assumed to subscribe. */
-    static boolean covers(GatheredAnswers<String> answers, String member, long number) {
+    static boolean isConfirmedBy(GatheredAnswers<String> answers, String member, long number) {
         String last = answers.byMember().get(member);
         return last == null ? answers.without().contains(member) : Long.parseLong(last) >= number;
     }

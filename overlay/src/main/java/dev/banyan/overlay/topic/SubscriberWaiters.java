@@ -12,12 +12,12 @@ import org.apache.pekko.Done;
 
 /** Tracks the number of subscribing members for a publisher's {@code awaitSubscribers}. Any thread. */
 final class SubscriberWaiters {
-    private record Waiting(int count, CompletableFuture<Done> reached, Runnable cancelTimer) {}
+    private record Waiter(int count, CompletableFuture<Done> reached, Runnable cancelTimer) {}
 
     private final String topic;
     private final TopicRuntime.Timer timer;
     private final Executor callbacks;
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private int members;
     private String endReason = "";
 
@@ -34,14 +34,14 @@ final class SubscriberWaiters {
         } else if (!endReason.isEmpty()) {
             reached.completeExceptionally(error(count, endReason));
         } else {
-            waiting.add(new Waiting(count, reached, timer.after(atMost, () -> timedOut(reached, count, atMost))));
+            waiters.add(new Waiter(count, reached, timer.after(atMost, () -> timedOut(reached, count, atMost))));
         }
         return reached;
     }
 
     private synchronized void timedOut(CompletableFuture<Done> reached, int count, Duration atMost) {
-        if (waiting.removeIf(other -> other.reached() == reached)) {
-            OverlayException error = error(count, "after " + Durations.text(atMost));
+        if (waiters.removeIf(other -> other.reached() == reached)) {
+            OverlayException error = error(count, "after " + Durations.format(atMost));
             callbacks.execute(() -> reached.completeExceptionally(error));
         }
     }
@@ -51,10 +51,10 @@ final class SubscriberWaiters {
                 "topic " + topic + " has " + members + " of the " + count + " required subscribing members, " + when);
     }
 
-    synchronized void changed(int count) {
+    synchronized void setMemberCount(int count) {
         members = count;
-        for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
-            Waiting next = all.next();
+        for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
+            Waiter next = all.next();
             if (next.count() <= count) {
                 all.remove();
                 next.cancelTimer().run();
@@ -66,15 +66,15 @@ final class SubscriberWaiters {
     /** Fails all pending waits, and each later wait whose count is not already reached. {@code why} is a clause for the error message. */
     synchronized void ended(String why) {
         endReason = "and " + why;
-        for (Waiting next : waiting) {
+        for (Waiter next : waiters) {
             next.cancelTimer().run();
             OverlayException error = error(next.count(), endReason);
             callbacks.execute(() -> next.reached().completeExceptionally(error));
         }
-        waiting.clear();
+        waiters.clear();
     }
 
-    synchronized boolean isEmpty() {
+    synchronized boolean hasNoSubscribers() {
         return members == 0;
     }
 }

@@ -34,7 +34,7 @@ final class SubscriptionReader<T> {
     private final int bufferBytes;
     private final Runnable wake;
     private final Inbox inbox;
-    private final Reception<T> reception;
+    private final DeliveryDecoder<T> decoder;
     private volatile @Nullable IncomingStreams incoming;
     private volatile @Nullable StoredSubscription durable;
     private volatile @Nullable DeliveryLimiter<T> limiter;
@@ -51,11 +51,11 @@ final class SubscriptionReader<T> {
         this.wake = wake;
         this.bufferBytes = wiring.settings().subscriberBufferBytes();
         this.inbox = new Inbox(wiring.runtime().callbacks(), wake);
-        this.reception = new Reception<>(codec, wiring.settings(), wiring.resolver(), skipsUndecodable);
+        this.decoder = new DeliveryDecoder<>(codec, wiring.settings(), wiring.resolver(), skipsUndecodable);
     }
 
     void open(ListenOptions options) {
-        reception.onAddressed(wiring.survey()::delivered);
+        decoder.onAddressedToSelf(wiring.survey()::delivered);
         ReplayRequest request = new ReplayRequest(
                 wiring.key(),
                 options,
@@ -66,23 +66,23 @@ final class SubscriptionReader<T> {
         StoredSubscription replay =
                 wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
         if (replay == null) {
-            reception.skip(options.processed(), options.startTime());
+            decoder.setSkipped(options.processed(), options.startTime());
             if (startsBeforeRetention(options)) {
                 inbox.interrupted();
             }
             if (request.policy() == SlowPolicy.BLOCK) {
-                reception.neverDrop();
+                decoder.removeReassemblyLimit();
             }
             incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
         } else {
-            reception.onForOthers(replay::skipped);
+            decoder.onAddressedToOthers(replay::skipped);
             durable = options.durableName().isPresent() ? replay : null;
             options.deliveryLimit()
                     .ifPresent(limit -> limit(limit, options.durableName().orElseThrow(), replay));
             incoming = replay;
         }
         wiring.survey().opened(this, wiring.key());
-        grant();
+        grantIfDue();
     }
 
     private void limit(DeliveryLimit limit, String name, StoredSubscription replay) {
@@ -90,7 +90,7 @@ final class SubscriptionReader<T> {
         DeliveryLimiter<T> created = new DeliveryLimiter<>(
                 limit,
                 new DeliveryLimiter.Wiring(replay, deadLetters, wiring.runtime().callbacks(), wake));
-        reception.onOriginal(created::read);
+        decoder.onOriginal(created::keepOriginal);
         replay.aborted()
                 .thenRunAsync(() -> created.stop(false), wiring.runtime().callbacks());
         limiter = created;
@@ -140,22 +140,22 @@ final class SubscriptionReader<T> {
 
     private @Nullable Delivery<T> read() {
         while (true) {
-            Delivery<T> next = reception.next();
-            grant();
+            Delivery<T> next = decoder.next();
+            grantIfDue();
             if (next != null) {
                 return next;
             }
-            if (reception.isClosed()) {
-                reception.failure().ifPresent(reason -> {
+            if (decoder.isClosed()) {
+                decoder.failure().ifPresent(reason -> {
                     throw new OverlayException("the subscription to topic " + wiring.topic() + " has ended: " + reason);
                 });
                 return null;
             }
             Inbox.Event event = inbox.poll();
             if (event != null) {
-                event.applyTo(reception);
+                event.applyTo(decoder);
 
-            } else if (inbox.sleep()) {
+            } else if (inbox.trySleep()) {
                 return null;
             }
         }
@@ -163,15 +163,15 @@ final class SubscriptionReader<T> {
 
     /** The topic of the delivery that {@link #next} has returned last. */
     String topic() {
-        return reception.topic().isEmpty() ? wiring.topic() : reception.topic();
+        return decoder.topic().isEmpty() ? wiring.topic() : decoder.topic();
     }
 
     boolean isClosed() {
-        return reception.isClosed();
+        return decoder.isClosed();
     }
 
     /** Queues the end of the subscription behind the pending events, and wakes the reader. Any thread. */
-    void end() {
+    void requestEnd() {
         inbox.closed("it was cancelled", false);
         stopLimiter(false);
     }
@@ -182,11 +182,11 @@ final class SubscriptionReader<T> {
     }
 
     /** Whether a failed delivery is repeated, which applies to messages under a {@link DeliveryLimit}. */
-    boolean retries(Delivery<T> delivery) {
+    boolean canRetry(Delivery<T> delivery) {
         return limiter != null && delivery instanceof Delivery.Message<T>;
     }
 
-    /** Repeats the last delivery, if {@link #retries} allows it. */
+    /** Repeats the last delivery, if {@link #canRetry} allows it. */
     void retry() {
         Objects.requireNonNull(limiter).retry();
     }
@@ -203,8 +203,7 @@ final class SubscriptionReader<T> {
 
     /** See {@link dev.banyan.overlay.Subscription#cursor}. Any thread. */
     Optional<String> cursor() {
-        return reception
-                .cursor()
+        return decoder.cursor()
                 .or(() -> incoming instanceof StoredSubscription stored ? stored.initialCursor() : Optional.empty());
     }
 
@@ -241,8 +240,8 @@ final class SubscriptionReader<T> {
         }
     }
 
-    private void grant() {
-        long credit = reception.consumedBytes() + bufferBytes;
+    private void grantIfDue() {
+        long credit = decoder.consumedBytes() + bufferBytes;
         if (incoming != null && isGrantDue(credit - grantedBytes)) {
             grantedBytes = credit;
             grantedNanos = wiring.runtime().nanoClock().getAsLong();
@@ -266,8 +265,8 @@ final class SubscriptionReader<T> {
             incoming.cancel();
         }
         inbox.close();
-        reception.close();
-        String reason = reception.failure().orElse("it has ended");
+        decoder.close();
+        String reason = decoder.failure().orElse("it has ended");
         inbox.whenReady()
                 .completeExceptionally(new OverlayException(
                         "the subscription to topic " + wiring.topic() + " is not ready: " + reason));

@@ -8,7 +8,7 @@ import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.topic.store.DurableTopics;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class Topics {
     /** Call before the node leaves. Completes when the node has left and the listeners have handled all received messages. */
     public CompletableFuture<?> finishListeners() {
         return CompletableFuture.allOf(wiring.listeners().stream()
-                        .flatMap(listener -> listener.stopping().stream())
+                        .flatMap(listener -> listener.prepareShutdown().stream())
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> failure == null);
     }
@@ -71,7 +71,7 @@ public final class Topics {
     /** Returns the resource usage and the counters of the group's topics on this node. */
     public CompletionStage<TopicStats> stats() {
         return wiring.streams()
-                .use()
+                .resourceUsage()
                 .thenApply(use -> new TopicStats(
                         use.topics(),
                         use.streams(),
@@ -88,7 +88,7 @@ public final class Topics {
     }
 
     /** Returns the topics that this node knows, sorted by name, without the internal ones. */
-    public CompletionStage<List<TopicUse>> known() {
+    public CompletionStage<List<TopicStatistics>> known() {
         return wiring.streams()
                 .topics()
                 .thenApply(all -> all.stream()
@@ -103,7 +103,7 @@ public final class Topics {
      */
     public <T> Topic<T> topic(String name, TopicCodec<T> codec) {
         try {
-            if (TopicFilter.isInternal(StreamId.checkedTopic(name))) {
+            if (TopicFilter.isInternal(StreamId.requireValidTopic(name))) {
                 throw new IllegalArgumentException("the prefix " + TopicFilter.INTERNAL_PREFIX + " is reserved");
             }
         } catch (IllegalArgumentException e) {

@@ -30,7 +30,8 @@ class ApplicationChoiceTest {
     private static final Content FILES = new Content("a".repeat(64), "b".repeat(64), 1, false, "", List.of());
     private static final DeployOptions HOOKED =
             DeployOptions.defaults().withHooks(Map.of(DeployHook.BEFORE_ROLLOUT, List.of("migrate")));
-    private static final Report OPTED_IN = Report.of(Report.State.BEHIND, "").with(Report.Flag.APPLICATION_HOOKS, true);
+    private static final Report OPTED_IN =
+            Report.of(Report.State.BEHIND, "").withFlagIf(Report.Flag.APPLICATION_HOOKS, true);
 
     /** Each member matches the selector {@code name=MEMBER}. */
     private static Survey survey(Report second) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FileDamage;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.DeploymentFile;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.receive.Passage;
 import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.files.release.store.Integrity;
@@ -43,7 +43,7 @@ class DamagedMetadataTest {
     private final ReceivedDirectories receiver = Passage.receiver(FileOpener.SYSTEM);
     private Path in;
     private Versions versions;
-    private DeployedName name;
+    private DeployedVersions name;
     private StoredVersion current;
     private Content content;
 
@@ -51,7 +51,7 @@ class DamagedMetadataTest {
     void releaseTwice() throws IOException {
         in = Files.createDirectory(temp.resolve("in"));
         versions = receiver.versions(in, "app");
-        name = new DeployedName(receiver, in, "app");
+        name = new DeployedVersions(receiver, in, "app");
         release(1);
         release(2);
         current = versions.get(2);
@@ -69,14 +69,14 @@ class DamagedMetadataTest {
     }
 
     private void sweepAfterTheGracePeriod() throws IOException {
-        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE, List.of());
+        versions.prune(Instant.now().plus(VersionHistory.PRUNING_GRACE).plusSeconds(60), Pins.NONE, List.of());
     }
 
     @Test
     void aDamagedStateDoesNotChangeTheClockReadingThatSendersAreTold() throws IOException {
         FileDamage.forEach(
                 in.resolve("app.versions/banyan-state"),
-                () -> assertThat(receiver.appliedMillis(in, "app")).isEqualTo(SENT_MILLIS + 2));
+                () -> assertThat(receiver.lastAppliedStampMillis(in, "app")).isEqualTo(SENT_MILLIS + 2));
     }
 
     @Test
@@ -92,7 +92,7 @@ class DamagedMetadataTest {
     @Test
     void damageDoesNotMoveADeploymentToAnotherGroup() throws IOException {
         DeploymentFile state = DeploymentFile.of("main", List.of(content), Follower.Stored.NONE);
-        name.store(state);
+        name.storeState(state);
 
         FileDamage.forEach(
                 versions.layout().deploymentFile(),
@@ -115,7 +115,7 @@ class DamagedMetadataTest {
         Files.setLastModifiedTime(Files.write(about(), new byte[100]), FileTime.fromMillis(0));
         release(3);
 
-        versions.sweep(Instant.now(), Pins.NONE, List.of());
+        versions.prune(Instant.now(), Pins.NONE, List.of());
         assertThat(current.files()).exists();
         sweepAfterTheGracePeriod();
 
@@ -146,8 +146,8 @@ class DamagedMetadataTest {
     void aDamagedManifestFailsTheVerificationButNotTheNextRelease() throws IOException {
         Path manifest = Versions.manifestIn(current.directory());
         FileDamage.forEach(manifest, () -> {
-            assertThat(Integrity.damage(current, FileOpener.SYSTEM)).isPresent();
-            var base = receiver.previous(in.resolve("app"));
+            assertThat(Integrity.findDamage(current, FileOpener.SYSTEM)).isPresent();
+            var base = receiver.openCurrentVersion(in.resolve("app"));
             if (base.isPresent()) {
                 base.get().close();
             }
@@ -167,7 +167,7 @@ class DamagedMetadataTest {
         Files.createSymbolicLink(current.files().resolve("other"), Path.of("file"));
 
         FileDamage.forEach(current.directory().resolve("shared"), () -> {
-            assertThat(paths.linked()).isEqualTo(shared);
+            assertThat(paths.linkedPaths()).isEqualTo(shared);
             assertThat(name.inspect(content.withShared(shared), false, false).presence())
                     .isEqualTo(Inspection.Presence.INTACT);
         });
@@ -175,7 +175,7 @@ class DamagedMetadataTest {
 
     @Test
     void aDamagedNameOfASingleFileIsDerivedFromTheManifest() throws IOException {
-        current.exposeFile("file");
+        current.setLinkTarget("file");
 
         FileDamage.forEach(
                 current.directory().resolve("file"),
@@ -197,8 +197,10 @@ class DamagedMetadataTest {
         release(3);
         Files.write(versions.layout().deploymentFile(), new byte[100]);
 
-        assertThatThrownBy(() -> versions.sweep(
-                        Instant.now().plus(History.GRACE.multipliedBy(2)), DeploymentFile::pinnedIds, List.of()))
+        assertThatThrownBy(() -> versions.prune(
+                        Instant.now().plus(VersionHistory.PRUNING_GRACE.multipliedBy(2)),
+                        DeploymentFile::pinnedIds,
+                        List.of()))
                 .hasMessageContaining("banyan-deployment");
         assertThat(versions.all()).hasSize(3);
     }

@@ -42,7 +42,8 @@ class LateReportTest {
                     deployments.deploy(file, "site", DeployOptions.defaults()).thenCompose(deployments::completion),
                     SOON);
 
-            SlowResponses.delay(MemberQueries.of(party.at("busy")), QueryService.RESERVED + "deploy-report", LATE);
+            SlowResponses.delay(
+                    MemberQueries.of(party.at("busy")), QueryService.RESERVED_PREFIX + "deploy-report", LATE);
 
             assertThat(Await.result(deployments.status("site"), SOON).count(DeploymentStatus.MemberState.CURRENT))
                     .isEqualTo(2);

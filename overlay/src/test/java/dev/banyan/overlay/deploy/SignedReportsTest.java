@@ -75,7 +75,7 @@ class SignedReportsTest {
     void aBrokenCanaryFailsTheRolloutWhateverItsRelayReports(StolenNode.Place place) throws Exception {
         start(place);
         AtomicReference<Answer> earlier = new AtomicReference<>();
-        thief.responses(QueryService.DEPLOYMENT_REPORT, CANARY, (query, real) -> {
+        thief.responses(QueryService.DEPLOYMENT_REPORT_TOPIC, CANARY, (query, real) -> {
             if (!hasFailed(real)) {
                 earlier.set(real);
                 return List.of(real);
@@ -118,7 +118,7 @@ class SignedReportsTest {
     }
 
     private void replaceFailures(BiFunction<Asked, Answer, List<Answer>> lie) {
-        thief.responses(QueryService.DEPLOYMENT_REPORT, CANARY, (query, real) -> {
+        thief.responses(QueryService.DEPLOYMENT_REPORT_TOPIC, CANARY, (query, real) -> {
             if (!hasFailed(real)) {
                 return List.of(real);
             }

@@ -16,12 +16,12 @@ class CallbacksTest {
     @Test
     void callbacksThatWaitForAnotherStageDoNotKeepItFromCompleting() {
         CompletableFuture<String> awaited = new CompletableFuture<>();
-        CompletionStage<String> told = Callbacks.handOver(awaited);
+        CompletionStage<String> told = Callbacks.onCallbackThread(awaited);
         List<CompletableFuture<Integer>> before = Stream.generate(CompletableFuture<Integer>::new)
                 .limit(4L * Runtime.getRuntime().availableProcessors())
                 .toList();
         List<CompletableFuture<String>> waiting = before.stream()
-                .map(stage -> Callbacks.handOver(stage)
+                .map(stage -> Callbacks.onCallbackThread(stage)
                         .thenApply(value -> told.toCompletableFuture().join())
                         .toCompletableFuture())
                 .toList();
@@ -36,7 +36,7 @@ class CallbacksTest {
     void callbacksThatBlockOtherwiseDoNotKeepStagesFromCompleting() {
         CountDownLatch released = new CountDownLatch(1);
         CompletableFuture<Integer> first = new CompletableFuture<>();
-        List<CompletableFuture<Boolean>> blocked = Stream.generate(() -> Callbacks.handOver(first)
+        List<CompletableFuture<Boolean>> blocked = Stream.generate(() -> Callbacks.onCallbackThread(first)
                         .thenApply(value -> isReleased(released))
                         .toCompletableFuture())
                 .limit(4L * Runtime.getRuntime().availableProcessors())
@@ -44,7 +44,7 @@ class CallbacksTest {
         first.complete(1);
 
         CompletableFuture<Integer> second = new CompletableFuture<>();
-        CompletionStage<Integer> told = Callbacks.handOver(second);
+        CompletionStage<Integer> told = Callbacks.onCallbackThread(second);
         second.complete(2);
 
         assertThat(told.toCompletableFuture()).succeedsWithin(SOON);

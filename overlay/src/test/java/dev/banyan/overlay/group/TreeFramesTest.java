@@ -27,6 +27,6 @@ class TreeFramesTest {
         AttachMessage.Leaving message = new AttachMessage.Leaving(false);
         TreeFrames.Encoded encoded = frames.encode(message).orElseThrow();
         assertThat(encoded.type()).isEqualTo(TreeFrames.TREE_MESSAGE);
-        assertThat(frames.treeMessage(encoded.payload())).isEqualTo(message);
+        assertThat(frames.decodeTreeMessage(encoded.payload())).isEqualTo(message);
     }
 }

@@ -156,11 +156,11 @@ class ClusterLossTest {
             awaitCluster(nodes, "a", "b", "c");
             GroupMember a = nodes.node("a").member("g");
             await("the cluster lists all at a")
-                    .until(() -> a.lifecycle().session().known().size() == 3);
+                    .until(() -> a.lifecycle().session().knownMembers().size() == 3);
 
             dropMessages(nodes.node("b"), nodes.node("c"));
             await("the cluster lists neither b nor c at a")
-                    .until(() -> a.lifecycle().session().known().size() == 1);
+                    .until(() -> a.lifecycle().session().knownMembers().size() == 1);
 
             await().untilAsserted(() -> assertThat(names)
                     .allSatisfy(name -> assertThat(party.at(name).members())

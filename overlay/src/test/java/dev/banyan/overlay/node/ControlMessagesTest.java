@@ -128,7 +128,7 @@ class ControlMessagesTest {
         assertThat(read("later", tree)).isEqualTo(new UnknownMail("later"));
         ((ArrayNode) tree.get(2)).set(0, "A.Later");
         assertThat(read("tree", tree)).isEqualTo(new UnknownMail("tree A.Later"));
-        assertThat(UNKNOWN.sum()).isEqualTo(2);
+        assertThat(UNKNOWN.total()).isEqualTo(2);
     }
 
     @Test

@@ -85,7 +85,7 @@ class ControlPlaneTest {
             CompletableFuture<ActorSystem<?>> followed = new CompletableFuture<>();
             downed.member("g").eventLog().onEvent(event -> {
                 if (event instanceof OverlayEvent.ControlLost) {
-                    new Thread(() -> downed.followControl(followed::complete)).start();
+                    new Thread(() -> downed.followActorSystem(followed::complete)).start();
                 }
             });
 
@@ -142,9 +142,9 @@ class ControlPlaneTest {
     private static void sendFromThisThread(GroupMember sender, NodeId to) {
         ControlSystem system = sender.lifecycle().session().system();
         ControlChannel channel = new ControlChannel("g", node -> 0, null, 1, null, node -> false);
-        channel.sendBy(system);
+        channel.setControlSystem(system);
         channel.send(new TreeMail(to, to, new AttachMessage.ProbeRequest(1)));
-        Nodes.answer(() -> new ControlSurvey(system, "g", SOON).memberCount(to));
+        Nodes.answer(() -> new ControlSurvey(system, "g", SOON).askMemberCount(to));
     }
 
     @Test

@@ -105,7 +105,7 @@ class EdgeJoinTest {
         List<String> seeds = List.of(seed.dataAddress(), "127.0.0.1:1");
 
         assertThat(SeedProbe.run(edge("probe", seed.dataAddress()).config(), seeds, InstantSource.system()))
-                .extracting(SeedCheck.Seen::outcome)
+                .extracting(SeedCheck.Diagnosis::outcome)
                 .containsExactly(SeedCheck.Outcome.ANSWERS, SeedCheck.Outcome.NOBODY);
     }
 

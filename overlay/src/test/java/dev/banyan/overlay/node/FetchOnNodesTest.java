@@ -161,8 +161,8 @@ class FetchOnNodesTest {
         // One chunk, so that no client has received a part of the wrong content.
         byte[] content = content(10_000);
         FetchOptions options = FetchOptions.defaults()
-                .withDigest(
-                        Digests.KEY + HexFormat.of().formatHex(Sha256.create().digest(content)));
+                .withDigest(Digests.KEY_PREFIX
+                        + HexFormat.of().formatHex(Sha256.create().digest(content)));
         CountDownLatch bothWait = new CountDownLatch(1);
         try (WebServer server = new WebServer()
                         .file("/right", content, "\"1\"")

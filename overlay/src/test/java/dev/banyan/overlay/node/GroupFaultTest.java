@@ -136,7 +136,7 @@ class GroupFaultTest {
             Nodes.Party party = nodes.party("g");
             OverlayNode node = nodes.node("b");
             ActorRef<TreeBuilder.Command> builder = ActorRefResolver.get(node.system())
-                    .resolveActorRef(GroupAddress.actorPath(node.system().name(), "g", node.id()));
+                    .resolveActorRef(GroupAddress.treeBuilderPath(node.system().name(), "g", node.id()));
 
             builder.tell(new TreeBuilder.Stop());
 
@@ -196,7 +196,7 @@ class GroupFaultTest {
             CompletableFuture<Group> joined = new CompletableFuture<>();
 
             // The follower holds the lock of the control plane, so the automatic rejoin runs only after the new join.
-            node.followControl(system -> {
+            node.followActorSystem(system -> {
                 assertThat(CoreFault.handled(group, "as a test wants it")).succeedsWithin(SOON);
                 assertThat(group.leave()).succeedsWithin(SOON);
                 node.member("g").joined().thenAccept(joined::complete);

@@ -94,7 +94,7 @@ class LargeDownloadTest {
 
     private CompletableFuture<FetchedContent> fetch(String member, String path, FetchOptions options) {
         return ((GroupMember) party.at(member))
-                .downloads()
+                .fetchRequests()
                 .fetch(server.uri(path), options, Optional.of(output(member, path)))
                 .toCompletableFuture()
                 .orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);

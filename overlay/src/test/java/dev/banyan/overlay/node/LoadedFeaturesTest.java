@@ -31,7 +31,7 @@ class LoadedFeaturesTest {
 
     /** Every node validates all its settings. */
     private static final String SETTINGS =
-            ".*Settings|topic.store.RetentionRule|engine.bulk.PatchMode|files.hook.HookProgram|deploy.core.Follower|files.fetch.origin.(OriginException|ProxyRules|TlsFiles)|files.fetch.origin.core.(RangeRules|SharingRules|SignatureParameters)";
+            ".*Settings|topic.store.RetentionRule|engine.bulk.PatchMode|files.hook.HookProgramValidator|deploy.core.Follower|files.fetch.origin.(OriginException|ProxyRules|TlsFiles)|files.fetch.origin.core.(RangeRules|SharingRules|SignatureParameters)";
 
     /** They notice the first use. The coordinator is part of the group's state machine, and must know the members before the first transfer. */
     private static final String WATCHERS =

@@ -92,7 +92,7 @@ class OlderNodeTest {
             ClusterView view = Nodes.answer(node::cluster);
             assertThat(view.obstacle().orElseThrow())
                     .startsWith("the node at " + seed + " runs a Banyan version that is too old")
-                    .endsWith(WireVersions.UPGRADE_STEP);
+                    .endsWith(WireVersions.UPGRADE_ADVICE);
             assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
             assertThat(Cluster.get(older.system()).state().members().size()).isEqualTo(1);
         } finally {

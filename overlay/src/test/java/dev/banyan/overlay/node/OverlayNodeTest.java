@@ -142,9 +142,9 @@ class OverlayNodeTest {
     void aMemberTellsTheOthersWhyItHasItsPlace() {
         Nodes.Party party = nodes.party("why", "a", "b");
         GroupMember asking = (GroupMember) party.at("a");
-        await("a knows b").until(() -> asking.why("b").isPresent());
+        await("a knows b").until(() -> asking.askLastChange("b").isPresent());
 
-        assertThat(asking.why("b").orElseThrow().toCompletableFuture().join())
+        assertThat(asking.askLastChange("b").orElseThrow().toCompletableFuture().join())
                 .hasValueSatisfying(event -> assertThat(event)
                         .isInstanceOfSatisfying(OverlayEvent.ParentChanged.class, change -> {
                             assertThat(change.to()).contains("a");
@@ -154,7 +154,7 @@ class OverlayNodeTest {
                                     .ignoringFields("at")
                                     .isIn(party.at("b").journal());
                         }));
-        assertThat(asking.why("c")).isEmpty();
+        assertThat(asking.askLastChange("c")).isEmpty();
     }
 
     @Test

@@ -182,8 +182,8 @@ class PatchNodesTest {
                     assertThat(second.read()).isEqualTo(2);
                     assertThat(patchesFor("tool-1.2")).isZero();
                     resumed.countDown();
-                    assertThat(Sha256.of(second.readAllBytes()))
-                            .isEqualTo(Sha256.of(Arrays.copyOfRange(rebuilt, 1, rebuilt.length)));
+                    assertThat(Sha256.prefixedHex(second.readAllBytes()))
+                            .isEqualTo(Sha256.prefixedHex(Arrays.copyOfRange(rebuilt, 1, rebuilt.length)));
                 }
             }
             await().untilAsserted(() -> assertPatched(
@@ -204,7 +204,7 @@ class PatchNodesTest {
 
             assertPatched(
                     party.at("b")
-                            .savings(transferOf("b", Sha256.of(newer)).id())
+                            .savings(transferOf("b", Sha256.prefixedHex(newer)).id())
                             .orElseThrow(),
                     1,
                     newer.length);
@@ -223,12 +223,13 @@ class PatchNodesTest {
 
                 assertPatched(
                         party.at("b")
-                                .savings(transferOf("b", Sha256.of(layer)).id())
+                                .savings(transferOf("b", Sha256.prefixedHex(layer))
+                                        .id())
                                 .orElseThrow(),
                         1,
                         bytes);
                 Files.write(
-                        directory.resolve("state-d/content").resolve(StoredName.of(Sha256.of(layer))),
+                        directory.resolve("state-d/content").resolve(StoredName.of(Sha256.prefixedHex(layer))),
                         new byte[layer.length]);
             }
         }
@@ -239,7 +240,8 @@ class PatchNodesTest {
     }
 
     private static byte[] manifest(byte[] layer) {
-        String manifest = "{\"layers\": [{\"digest\": \"" + Sha256.of(layer) + "\", \"size\": " + layer.length + "}]}";
+        String manifest =
+                "{\"layers\": [{\"digest\": \"" + Sha256.prefixedHex(layer) + "\", \"size\": " + layer.length + "}]}";
         return manifest.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -249,7 +251,7 @@ class PatchNodesTest {
     }
 
     private static void fetch(String member, WebServer registry, String kind, byte[] content) throws IOException {
-        String digest = Sha256.of(content);
+        String digest = Sha256.prefixedHex(content);
         String path = "/v2/shop/" + kind + "/" + digest;
         registry.file(path, content, "\"1\"");
         FetchedContent fetched = Await.result(
@@ -257,7 +259,7 @@ class PatchNodesTest {
                         .fetch(registry.uri(path), FetchOptions.defaults().withDigest(digest)),
                 SOON);
         try (InputStream in = fetched.stream(0)) {
-            assertThat(Sha256.of(in.readAllBytes())).isEqualTo(digest);
+            assertThat(Sha256.prefixedHex(in.readAllBytes())).isEqualTo(digest);
         }
         await().until(() -> transferOf(member, digest).state() == TransferStatus.State.COMPLETE);
     }
@@ -272,7 +274,7 @@ class PatchNodesTest {
     @Test
     void aRebuiltLayerIsPulledAsAPatchButOnlyWithTheRegistrysConsent() throws Exception {
         byte[] rebuilt = Builds.layer(2, BYTES);
-        String digest = Sha256.of(rebuilt);
+        String digest = Sha256.prefixedHex(rebuilt);
         try (WebServer registry = new WebServer()) {
             for (String member : List.of("a", "b", "c")) {
                 pull(member, registry, Builds.layer(1, BYTES));

@@ -183,7 +183,7 @@ class SignedStateTest {
     private void use(String node, Map<String, Object> files, Path trusted) {
         Map<String, Object> security = new TreeMap<>(files);
         security.put("trusted", trusted.toString());
-        rig.node(node).certificates().orElseThrow().use(TestAuthority.section(security));
+        rig.node(node).certificateWatch().orElseThrow().load(TestAuthority.section(security));
     }
 
     @Test

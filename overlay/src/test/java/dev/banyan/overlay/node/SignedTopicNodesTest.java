@@ -365,12 +365,13 @@ class SignedTopicNodesTest {
             Nodes.Party party = nodes.party("g");
             store(party.at("build"), 1, "kept");
             var records = nodes.node("store").trust().records();
-            await().until(() -> records.query(table -> table.of("build").size()).get() == 1);
+            await().until(() ->
+                    records.query(table -> table.recordsBy("build").size()).get() == 1);
             nodes.node("build").close();
 
             Files.writeString(Path.of((String) both.get("trusted")), Files.readString(current.trusted()));
-            nodes.node("store").certificates().orElseThrow().reload();
-            Endorsements.missing(records.query(RecordTable::all).get(), current.signer())
+            nodes.node("store").certificateWatch().orElseThrow().reload();
+            Endorsements.signMissing(records.query(RecordTable::all).get(), current.signer())
                     .forEach(endorsement -> assertThat(Await.result(records.submit(endorsement), SOON))
                             .isTrue());
             Map<String, Object> fresh = current.issue("web");
@@ -379,7 +380,7 @@ class SignedTopicNodesTest {
             await().until(() -> nodes.node("web")
                             .trust()
                             .records()
-                            .query(table -> table.of("build").size())
+                            .query(table -> table.recordsBy("build").size())
                             .get()
                     == 1);
 

@@ -163,7 +163,8 @@ class SignedTransfersTest {
     void aRenamedReleaseIsRejected() throws Exception {
         relay.rewrite(message -> message instanceof TransferMessage.Announce one
                         && one.header().fileName().equals("docs")
-                ? announcing(one.header().as("renamed", one.header().kind()), one.content())
+                ? announcing(
+                        one.header().withNameAndKind("renamed", one.header().kind()), one.content())
                 : message);
 
         assertRejected(release("docs", "1", SendOptions.defaults()), "renamed", "its name differs");

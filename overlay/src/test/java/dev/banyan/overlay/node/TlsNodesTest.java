@@ -146,10 +146,10 @@ class TlsNodesTest {
                     } else {
                         replace(own.get("trusted"), step == 0 ? both : next.trusted());
                     }
-                    CertificateWatch watch = nodes.node(name).certificates().orElseThrow();
-                    watch.look();
-                    watch.look();
-                    assertThat(watch.obstacle()).isEmpty();
+                    CertificateWatch watch = nodes.node(name).certificateWatch().orElseThrow();
+                    watch.poll();
+                    watch.poll();
+                    assertThat(watch.loadError()).isEmpty();
                     said.add(step + " " + name);
                     assertThat(join(publisher.publish(step + " " + name)).departed())
                             .isEmpty();

@@ -117,7 +117,7 @@ class UnreachableWarningsTest {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), settings -> settings)) {
             GroupMember group = (GroupMember) nodes.party("g").at("a");
             nodes.node("b").crash();
-            await().until(() -> !group.unreachable().names().isEmpty());
+            await().until(() -> !group.unreachableMembers().names().isEmpty());
 
             assertThat(group.send(nodes.file("file", 100)).waitFor(SOON).missing())
                     .extracting(MemberResult::member)

@@ -9,12 +9,12 @@ import dev.banyan.overlay.engine.live.core.Departed;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.engine.live.core.LiveStats;
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -71,13 +71,13 @@ final class FakeStreams implements LiveStreams {
     boolean partitioned;
 
     @Override
-    public CompletionStage<List<TopicUse>> topics() {
+    public CompletionStage<List<TopicStatistics>> topics() {
         return CompletableFuture.completedFuture(List.of());
     }
 
     @Override
-    public CompletionStage<LiveUse> use() {
-        return CompletableFuture.completedFuture(new LiveUse(1, 2, 3, 4, 5, 6, new LiveStats(7, 8, 9, 10, 11, 12)));
+    public CompletionStage<LiveUsage> resourceUsage() {
+        return CompletableFuture.completedFuture(new LiveUsage(1, 2, 3, 4, 5, 6, new LiveStats(7, 8, 9, 10, 11, 12)));
     }
 
     /** Moves all that can be moved now. */
@@ -133,7 +133,7 @@ final class FakeStreams implements LiveStreams {
         }
 
         @Override
-        public void after(Duration delay, Runnable task) {
+        public void runAfter(Duration delay, Runnable task) {
             synchronized (FakeStreams.this) {
                 delays.add(delay);
                 delayed.add(task);
@@ -151,7 +151,7 @@ final class FakeStreams implements LiveStreams {
         }
 
         @Override
-        public void askReceipt(long number, long end) {
+        public void requestReceipt(long number, long end) {
             synchronized (FakeStreams.this) {
                 if (end > handedOver.size()) {
                     throw new IllegalStateException("asked about what was not handed over");

@@ -26,12 +26,12 @@ class InboxTest {
 
     @Test
     void theReaderIsWokenOnceForAllThatComesWhileItSleeps() {
-        assertThat(inbox.sleep()).isTrue();
+        assertThat(inbox.trySleep()).isTrue();
         delivered();
         delivered();
         assertThat(woken).isEqualTo(1);
         assertThat(inbox.poll()).isNotNull();
-        assertThat(inbox.sleep()).as("there is another").isFalse();
+        assertThat(inbox.trySleep()).as("there is another").isFalse();
     }
 
     @Test

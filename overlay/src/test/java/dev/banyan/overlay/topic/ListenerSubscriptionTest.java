@@ -154,7 +154,9 @@ class ListenerSubscriptionTest {
         await().until(() -> told.size() == 3);
         assertThat(told)
                 .containsExactly(
-                        1, new Delivery.Gap<>(Reception.publisherOf(stream), 2, 2, Delivery.Gap.Reason.UNDECODABLE), 3);
+                        1,
+                        new Delivery.Gap<>(DeliveryDecoder.publisherOf(stream), 2, 2, Delivery.Gap.Reason.UNDECODABLE),
+                        3);
     }
 
     @Test

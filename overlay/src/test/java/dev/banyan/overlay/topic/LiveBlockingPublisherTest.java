@@ -47,7 +47,7 @@ class LiveBlockingPublisherTest extends SmallBufferTopic {
                 .hasMessageContainingAll("not published", "full for 1 ms");
         pumpUntil(() -> streams.outgoing.get(0).waitingBytes() == 0);
         assertThat(streams.outgoing.get(0).writes).hasSize(1);
-        assertThat(publisher).extracting("publisher.awaitingRoom", LIST).isEmpty();
+        assertThat(publisher).extracting("publisher.roomWaiters", LIST).isEmpty();
     }
 
     @Test

@@ -413,10 +413,10 @@ class LivePublisherTest {
         Publisher<byte[]> publisher = publisher(PublisherOptions.defaults());
         CompletableFuture<Done> three =
                 publisher.awaitSubscribers(3, Duration.ofSeconds(5)).toCompletableFuture();
-        stream().listener.audience(2);
+        stream().listener.subscriberCountChanged(2);
         runtime.tell();
         assertThat(three).isNotDone();
-        stream().listener.audience(3);
+        stream().listener.subscriberCountChanged(3);
         runtime.advance(Duration.ofSeconds(5));
         assertThat(three).isCompleted();
         assertThat(publisher.awaitSubscribers(3, Duration.ofSeconds(5)).toCompletableFuture())
@@ -427,7 +427,7 @@ class LivePublisherTest {
     void subscribersThatDoNotComeAreCounted() {
         Publisher<byte[]> publisher = publisher(PublisherOptions.defaults());
         CompletionStage<Done> three = publisher.awaitSubscribers(3, Duration.ofSeconds(5));
-        stream().listener.audience(1);
+        stream().listener.subscriberCountChanged(1);
         runtime.advance(Duration.ofSeconds(5));
         assertThat(failure(three)).hasMessageContainingAll("news", "1 of the 3", "5 s");
     }

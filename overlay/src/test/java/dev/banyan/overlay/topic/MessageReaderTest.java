@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MessageReaderTest {
     private static final long LIMIT = 10_000;
 
-    private final PartialMessages unfinished = new PartialMessages(LIMIT);
+    private final ReassemblyBudget unfinished = new ReassemblyBudget(LIMIT);
     private final MessageReader reader = new MessageReader(unfinished);
     private final List<String> found = new ArrayList<>();
 
@@ -27,7 +27,7 @@ class MessageReaderTest {
         ByteBuf buffer = Unpooled.copiedBuffer(new byte[5], bytes)
                 .slice(2, 3 + bytes.length)
                 .skipBytes(3);
-        reader.offer(buffer);
+        reader.setInput(buffer);
         for (Found next = reader.next(); next != Found.NOTHING; next = reader.next()) {
             found.add(reader.number() + ":"
                     + (next == Found.LOST ? "lost" : StandardCharsets.UTF_8.decode(reader.body())));
@@ -47,7 +47,7 @@ class MessageReaderTest {
         byte[] stream = Frames.together(Frames.message("first"), Frames.message(""), Frames.message("third one"));
         for (int cut = 0; cut <= stream.length; cut++) {
             found.clear();
-            reader.begin(0, 1);
+            reader.restartAfter(0, 1);
             offer(Arrays.copyOfRange(stream, 0, cut));
             offer(Arrays.copyOfRange(stream, cut, stream.length));
             assertThat(found).as("cut at " + cut).containsExactly("1:first", "2:", "3:third one");
@@ -57,7 +57,7 @@ class MessageReaderTest {
 
     @Test
     void aMessageMayComeByteByByte() throws BadMessageException {
-        reader.begin(41, 1);
+        reader.restartAfter(41, 1);
         for (byte one : Frames.message("slow")) {
             offer(new byte[] {one});
         }
@@ -68,14 +68,14 @@ class MessageReaderTest {
 
     @Test
     void headersAreTold() throws BadMessageException {
-        reader.begin(0, 1);
+        reader.restartAfter(0, 1);
         offer(Frames.message(Headers.of("k", "v"), new byte[0]));
         assertThat(reader.hasHeaders()).isTrue();
     }
 
     @Test
     void whatIsNotWantedIsSkippedUnseenAndUnkept() throws BadMessageException {
-        reader.begin(0, 3);
+        reader.restartAfter(0, 3);
         byte[] stream = Frames.together(
                 Frames.message(Headers.NONE, letters((int) LIMIT * 2)), Frames.message("b"), Frames.message("c"));
         for (int at = 0; at < stream.length; at += 1000) {
@@ -87,14 +87,14 @@ class MessageReaderTest {
 
     @Test
     void aLengthThatIsOnlyAnnouncedTakesNoMemory() throws BadMessageException {
-        reader.begin(0, 1);
+        reader.restartAfter(0, 1);
         offer(Frames.raw(MessageFormat.BODY_BYTES_MAX, letters(100)));
         assertThat(unfinished.heldBytes()).isBetween(100L, 4096L);
     }
 
     @Test
     void aLongerBodyThanAnyIsRefused() {
-        reader.begin(5, 1);
+        reader.restartAfter(5, 1);
         assertThatThrownBy(() -> offer(Frames.raw(MessageFormat.BODY_BYTES_MAX + 1)))
                 .isInstanceOf(BadMessageException.class)
                 .hasMessageContaining("268435457")
@@ -103,7 +103,7 @@ class MessageReaderTest {
 
     @Test
     void aMessageWithoutRoomIsLostAndTheNextOneIsNot() throws BadMessageException {
-        reader.begin(0, 1);
+        reader.restartAfter(0, 1);
         byte[] stream =
                 Frames.together(Frames.message(Headers.NONE, letters((int) LIMIT + 1)), Frames.message("after"));
         for (int at = 0; at < stream.length; at += 777) {
@@ -117,10 +117,10 @@ class MessageReaderTest {
     @Test
     void allStreamsShareTheRoom() throws BadMessageException {
         MessageReader other = new MessageReader(unfinished);
-        other.begin(0, 1);
-        other.offer(Unpooled.wrappedBuffer(Frames.raw(9_000, letters(8_999))));
+        other.restartAfter(0, 1);
+        other.setInput(Unpooled.wrappedBuffer(Frames.raw(9_000, letters(8_999))));
         other.next();
-        reader.begin(0, 1);
+        reader.restartAfter(0, 1);
         offer(Frames.raw(5_000, letters(4_999)));
         offer(letters(1));
         assertThat(found).containsExactly("1:lost");
@@ -130,9 +130,9 @@ class MessageReaderTest {
 
     @Test
     void aBeginForgetsWhatHadComeInPart() throws BadMessageException {
-        reader.begin(0, 1);
+        reader.restartAfter(0, 1);
         offer(Frames.raw(100, letters(50)));
-        reader.begin(7, 1);
+        reader.restartAfter(7, 1);
         assertThat(unfinished.heldBytes()).isZero();
         offer(Frames.message("eight"));
         assertThat(found).containsExactly("8:eight");
@@ -142,7 +142,7 @@ class MessageReaderTest {
     void anyBytesAreReadOrRefusedWithinTheLimit() {
         Random random = new Random(1);
         for (int round = 0; round < 2_000; round++) {
-            reader.begin(0, 1);
+            reader.restartAfter(0, 1);
             try {
                 for (int piece = 0; piece < 20; piece++) {
                     byte[] bytes = new byte[random.nextInt(64)];
@@ -150,7 +150,7 @@ class MessageReaderTest {
                     if (bytes.length > 1 && random.nextBoolean()) {
                         Arrays.fill(bytes, 0, Math.min(bytes.length, 3), (byte) 0);
                     }
-                    reader.offer(Unpooled.wrappedBuffer(bytes));
+                    reader.setInput(Unpooled.wrappedBuffer(bytes));
                     while (reader.next() != Found.NOTHING) {
                         if (reader.hasHeaders()) {
                             HeaderBlock.decode(reader.body());

@@ -7,7 +7,7 @@ final class OnlyMember implements RecipientResolver {
     static final RecipientResolver A = new OnlyMember();
 
     @Override
-    public List<String> named(List<String> namesAndLabels) {
+    public List<String> resolve(List<String> namesAndLabels) {
         return namesAndLabels;
     }
 

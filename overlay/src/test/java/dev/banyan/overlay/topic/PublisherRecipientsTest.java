@@ -18,7 +18,7 @@ class PublisherRecipientsTest implements RecipientResolver {
     private long nowNanos;
 
     @Override
-    public List<String> named(List<String> namesAndLabels) {
+    public List<String> resolve(List<String> namesAndLabels) {
         return Recipients.resolve(namesAndLabels, labels);
     }
 
@@ -34,11 +34,11 @@ class PublisherRecipientsTest implements RecipientResolver {
     @Test
     void aSelectorTravelsAsNamesThatFollowTheLabels() {
         PublisherRecipients recipients = publisher("stage=test", "role=web", "role=db");
-        assertThat(recipients.entries()).containsExactly("b", "c");
+        assertThat(recipients.headerEntries()).containsExactly("b", "c");
         labels.put("c", Map.of("stage", "live"));
         labels.put("d", Map.of("stage", "test", "role", "web"));
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(recipients.entries()).containsExactly("b", "d");
+        assertThat(recipients.headerEntries()).containsExactly("b", "d");
     }
 
     @Test
@@ -46,7 +46,8 @@ class PublisherRecipientsTest implements RecipientResolver {
         PublisherRecipients recipients = publisher("role=web");
         labels.clear();
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(RecipientHeader.open(RecipientHeader.add(Headers.NONE, recipients.entries()), OnlyMember.A))
+        assertThat(RecipientHeader.stripIfAddressed(
+                        RecipientHeader.add(Headers.NONE, recipients.headerEntries()), OnlyMember.A))
                 .isEmpty();
     }
 }

@@ -59,7 +59,7 @@ public final class BanyanCluster
     private @Nullable Path directory;
 
     /** The ID of the test or class whose end stops the nodes. */
-    private @Nullable String owner;
+    private @Nullable String ownerContextId;
 
     private BanyanCluster(List<String> names) {
         if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
@@ -306,7 +306,7 @@ public final class BanyanCluster
     public synchronized void awaitConvergence() {
         requireRunning();
         long startNanos = System.nanoTime();
-        for (List<String> wrong = wrongViews(); !wrong.isEmpty(); wrong = wrongViews()) {
+        for (List<String> wrong = viewMismatches(); !wrong.isEmpty(); wrong = viewMismatches()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
             if (waited.compareTo(timeout) > 0 || Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("group " + group + " has not converged after " + waited.toMillis() + " ms: "
@@ -316,7 +316,7 @@ public final class BanyanCluster
         }
     }
 
-    private List<String> wrongViews() {
+    private List<String> viewMismatches() {
         List<String> wrong = new ArrayList<>();
         for (TestNode node : nodes.values()) {
             if (node.isResponsive()) {
@@ -358,7 +358,7 @@ public final class BanyanCluster
             faults = new FaultInjector();
             isolated = Set.of();
             directory = null;
-            owner = null;
+            ownerContextId = null;
         }
     }
 
@@ -383,16 +383,16 @@ public final class BanyanCluster
     }
 
     private synchronized void startFor(ExtensionContext context) {
-        if (owner == null) {
+        if (ownerContextId == null) {
             if (directory == null) {
                 start();
             }
-            owner = context.getUniqueId();
+            ownerContextId = context.getUniqueId();
         }
     }
 
     private synchronized void closeFor(ExtensionContext context) {
-        if (context.getUniqueId().equals(owner)) {
+        if (context.getUniqueId().equals(ownerContextId)) {
             close();
         }
     }

@@ -76,7 +76,7 @@ final class TestNode {
     /** The names of the group's core nodes that this core node reaches in Pekko Cluster. May lag behind {@link #members}. */
     Set<String> clusterMembers() {
         return group().stream()
-                .flatMap(group -> overlay.member(group.name()).lifecycle().session().known().stream())
+                .flatMap(group -> overlay.member(group.name()).lifecycle().session().knownMembers().stream())
                 .map(NodeId::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

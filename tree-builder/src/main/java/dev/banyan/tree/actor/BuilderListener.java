@@ -9,11 +9,11 @@ import java.util.List;
 /** Receives the output of a {@link TreeBuilder}. Called on the actor's thread; must not block. */
 public interface BuilderListener {
     /** Reports nearby members as candidate parents, nearest first. The list replaces the previous one. */
-    void candidates(List<Candidate> nearestFirst);
+    void candidatesChanged(List<Candidate> nearestFirst);
 
     /** Forwards a peer's {@link dev.banyan.tree.attach.AttachMessage}, which the builder does not handle itself. */
-    void mail(NodeId from, TreeMessage message);
+    void mailReceived(NodeId from, TreeMessage message);
 
     /** Reports an event of the builder that should be shown to the node's operator. */
-    void happened(TreeEvent event);
+    void eventOccurred(TreeEvent event);
 }

@@ -27,7 +27,7 @@ public final class CborCodec<T> {
 
     private final Class<T> type;
     private final CBORFactory factory;
-    private final Map<Class<?>, String> names = new HashMap<>();
+    private final Map<Class<?>, String> wireNames = new HashMap<>();
     private final Map<String, Class<?>> kinds = new HashMap<>();
     private final Map<Class<?>, MessageSchema.Substitute<?, ?>> substitutes = new HashMap<>();
 
@@ -47,7 +47,7 @@ public final class CborCodec<T> {
                         .build())
                 .build();
         for (MessageSchema.Kind kind : schema.kinds()) {
-            names.put(kind.type(), kind.name());
+            wireNames.put(kind.type(), kind.name());
             kinds.put(kind.name(), kind.type());
         }
         for (MessageSchema.Substitute<?, ?> substitute : schema.substitutes()) {
@@ -98,12 +98,12 @@ public final class CborCodec<T> {
             out.writeEndArray();
         } else {
             MessageSchema.Substitute<?, ?> substitute = substitutes.get(value.getClass());
-            writeRecord(out, substitute == null ? value : substitute.write(value));
+            writeRecord(out, substitute == null ? value : substitute.convertToWire(value));
         }
     }
 
     private void writeRecord(JsonGenerator out, Object record) throws IOException {
-        String name = names.get(record.getClass());
+        String name = wireNames.get(record.getClass());
         if (name != null) {
             out.writeStartArray();
             out.writeString(name);
@@ -111,7 +111,7 @@ public final class CborCodec<T> {
         RecordLayout layout = RecordLayout.of(record.getClass());
         out.writeStartArray();
         for (int i = 0; i < layout.size(); i++) {
-            write(out, layout.component(record, i));
+            write(out, layout.componentValue(record, i));
         }
         out.writeEndArray();
         if (name != null) {
@@ -154,14 +154,16 @@ public final class CborCodec<T> {
             }
             return list;
         }
-        if (declared.isInterface() || names.containsKey(declared)) {
+        if (declared.isInterface() || wireNames.containsKey(declared)) {
             return readKind(in, declared);
         }
         if (!declared.isRecord()) {
             throw unexpected(in, declared.getSimpleName());
         }
         MessageSchema.Substitute<?, ?> substitute = substitutes.get(declared);
-        return substitute == null ? readRecord(in, declared) : substitute.read(readRecord(in, substitute.wireType()));
+        return substitute == null
+                ? readRecord(in, declared)
+                : substitute.convertFromWire(readRecord(in, substitute.wireType()));
     }
 
     private static Object readScalar(JsonParser in, Class<?> declared) throws IOException {

@@ -24,11 +24,11 @@ public record MessageSchema(List<Kind> kinds, List<Substitute<?, ?>> substitutes
 
     /** A type whose wire form is another record. */
     public record Substitute<T, W>(Class<T> type, Class<W> wireType, Function<T, W> toWire, Function<W, T> fromWire) {
-        Object write(Object value) {
+        Object convertToWire(Object value) {
             return toWire.apply(type.cast(value));
         }
 
-        Object read(Object wire) {
+        Object convertFromWire(Object wire) {
             return fromWire.apply(wireType.cast(wire));
         }
     }

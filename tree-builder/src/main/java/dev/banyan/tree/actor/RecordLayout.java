@@ -77,7 +77,7 @@ final class RecordLayout {
         return constructor.getDeclaringClass().getSimpleName() + "." + fields[index].getName();
     }
 
-    Object component(Object record, int index) {
+    Object componentValue(Object record, int index) {
         try {
             return fields[index].get(record);
         } catch (IllegalAccessException e) {

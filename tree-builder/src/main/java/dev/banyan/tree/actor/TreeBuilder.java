@@ -89,7 +89,7 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
             return this;
         }
         if (mail.message() instanceof AttachMessage) {
-            wiring.group().mail(mail.from(), mail.message());
+            wiring.group().mailReceived(mail.from(), mail.message());
             return this;
         }
         return step(new Input.Received(mail.from(), mail.message()));
@@ -102,11 +102,11 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
 
     private Behavior<Command> step(Input input) {
         wiring.core().handle(wiring.nanoClock().getAsLong(), input).forEach(effect -> effect.accept(runner));
-        schedule();
+        scheduleWake();
         return this;
     }
 
-    private void schedule() {
+    private void scheduleWake() {
         long next = wiring.core().nextWakeNanos();
         if (next < wakeNanos) {
             wakeNanos = next;
@@ -123,12 +123,12 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
 
         @Override
         public void offerCandidates(Effect.OfferCandidates effect) {
-            wiring.group().candidates(effect.nearestFirst());
+            wiring.group().candidatesChanged(effect.nearestFirst());
         }
 
         @Override
-        public void tell(Effect.Tell effect) {
-            wiring.group().happened(effect.event());
+        public void emit(Effect.Emit effect) {
+            wiring.group().eventOccurred(effect.event());
         }
     }
 }

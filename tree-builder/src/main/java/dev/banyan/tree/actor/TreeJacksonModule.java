@@ -32,7 +32,7 @@ public final class TreeJacksonModule extends SimpleModule {
     private static final long serialVersionUID = 1;
 
     /** The record types that are encoded without a type name: the components of messages, and their envelope. */
-    private static final List<Class<?>> PARTS = List.of(
+    private static final List<Class<?>> UNNAMED_TYPES = List.of(
             NodeId.class,
             Member.class,
             Rank.class,
@@ -53,9 +53,9 @@ public final class TreeJacksonModule extends SimpleModule {
     /** Registers all message types of {@link TreeSchema}. */
     public TreeJacksonModule() {
         super("banyan-tree", new Version(1, 0, 0, "", "dev.banyan", "banyan-tree"));
-        setMixInAnnotation(TreeMessage.class, Named.class);
+        setMixInAnnotation(TreeMessage.class, TypeNameMixIn.class);
         for (MessageSchema.Kind kind : TreeSchema.SCHEMA.kinds()) {
-            setMixInAnnotation(kind.type().getEnclosingClass(), Named.class);
+            setMixInAnnotation(kind.type().getEnclosingClass(), TypeNameMixIn.class);
             registerSubtypes(new NamedType(kind.type(), kind.name()));
         }
     }
@@ -63,7 +63,7 @@ public final class TreeJacksonModule extends SimpleModule {
     @Override
     public void setupModule(SetupContext context) {
         super.setupModule(context);
-        PARTS.forEach(type -> writeAsArray(context.configOverride(type)));
+        UNNAMED_TYPES.forEach(type -> writeAsArray(context.configOverride(type)));
         TreeSchema.SCHEMA.kinds().forEach(kind -> writeAsArray(context.configOverride(kind.type())));
     }
 
@@ -75,5 +75,5 @@ public final class TreeJacksonModule extends SimpleModule {
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_ARRAY)
-    private interface Named {}
+    private interface TypeNameMixIn {}
 }

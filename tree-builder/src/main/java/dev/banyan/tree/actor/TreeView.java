@@ -34,9 +34,9 @@ public record TreeView(
         OptionalDouble coordinateErrorP50,
         int slots,
         Map<NodeId, Long> childRttNanos,
-        List<Below> subtree) {
+        List<Descendant> subtree) {
     /** A member of the subtree and its parent. */
-    public record Below(NodeId node, NodeId parent) {}
+    public record Descendant(NodeId node, NodeId parent) {}
 
     /** Takes a snapshot of an {@link Attachment}. */
     public static TreeView of(Attachment attachment) {
@@ -44,9 +44,9 @@ public record TreeView(
         for (NodeId child : attachment.children()) {
             children.put(child, attachment.rttNanos(child));
         }
-        List<Below> subtree = new ArrayList<>();
-        attachment.forEachInSubtree((member, parent) -> subtree.add(new Below(member.id(), parent)));
-        subtree.sort(Comparator.comparing(Below::node));
+        List<Descendant> subtree = new ArrayList<>();
+        attachment.forEachInSubtree((member, parent) -> subtree.add(new Descendant(member.id(), parent)));
+        subtree.sort(Comparator.comparing(Descendant::node));
         return new TreeView(
                 attachment.root().map(Member::id),
                 attachment.isAttached(),

@@ -19,7 +19,7 @@ public record UnknownMail(String kind) {
         }
 
         /** Returns the number of unknown messages received. */
-        public long sum() {
+        public long total() {
             return count.sum();
         }
     }

@@ -31,12 +31,13 @@ final class Admission {
     }
 
     /** Responds to a probe. A sender behind NAT also learns of members that may be on its local network. */
-    AttachMessage.ProbeReply probed(NodeId from, AttachMessage.ProbeRequest probe) {
+    AttachMessage.ProbeReply replyToProbe(NodeId from, AttachMessage.ProbeRequest probe) {
         Optional<Site> site = probe.natSite();
         boolean needsNatSlot =
                 site.filter(other -> !other.sharesNetworkWith(context.site())).isPresent();
-        Optional<List<NodeId>> localPeers =
-                site.map(other -> parts.roster.behindNat().near(other, from)).filter(peers -> !peers.isEmpty());
+        Optional<List<NodeId>> localPeers = site.map(
+                        other -> parts.roster.natMembers().localPeersOf(other, from))
+                .filter(peers -> !peers.isEmpty());
         return new AttachMessage.ProbeReply(probe.sequence(), position(slotOf(from, needsNatSlot)), localPeers);
     }
 
@@ -82,10 +83,10 @@ final class Admission {
             accept(from, request);
         } else if (slotOf(request.child()) != Slot.ORDINARY) {
             redirect(from, request);
-        } else if (tryReplaceLostParent(from, request) || parts.handover.begin(from, request)) {
+        } else if (tryReplaceLostParent(from, request) || parts.handover.tryBegin(from, request)) {
             // The response has been sent, or will be sent when the handover completes or times out.
             return;
-        } else if (children.dialable().isEmpty()) {
+        } else if (children.ordinary().isEmpty()) {
             // All slots are reserved for nodes that have not dialled yet, so there is no child to redirect to.
             context.send(
                     from,
@@ -103,7 +104,7 @@ final class Admission {
     }
 
     /** Reserves a slot for a request in a link handshake; empty if none is free now or the request is refused. */
-    Optional<Children.Reservation> grantAtOnce(NodeId from, AttachRequest request) {
+    Optional<Children.Reservation> reserveForHandshake(NodeId from, AttachRequest request) {
         return refusal(from, request).isEmpty() && mayReserve(from, request)
                 ? Optional.of(children.reserve(request))
                 : Optional.empty();
@@ -139,7 +140,7 @@ final class Admission {
         if (context.self.slots() == 0) {
             return Optional.of(Refusal.NO_SLOTS);
         }
-        boolean planned = isPlannedOrphan(from, request) || parts.search.makesRoomFor(from);
+        boolean planned = isPlannedOrphan(from, request) || parts.search.isDisplacing(from);
         if (!place.isAttached() && !planned) {
             return Optional.of(Refusal.NOT_ATTACHED);
         }
@@ -150,16 +151,16 @@ final class Admission {
         if (parts.search.isMoving() && request.subtreeSize() > 1 && !planned) {
             return Optional.of(Refusal.MOVING);
         }
-        return isCrossing(from, request) ? Optional.of(Refusal.MOVING) : Optional.empty();
+        return isCrossingRequest(from, request) ? Optional.of(Refusal.MOVING) : Optional.empty();
     }
 
     /**
      * Whether the request must be refused because this node is trying to attach to the requester. If two nodes ask each
      * other, only the lower-ranked one accepts. A node that is already dialling the other never accepts.
      */
-    private boolean isCrossing(NodeId from, AttachRequest request) {
+    private boolean isCrossingRequest(NodeId from, AttachRequest request) {
         boolean ranksHigher = context.self.rank().isBetterThan(request.child().rank());
-        return parts.search.hasDialled(from) || (parts.search.isAsking(from) && ranksHigher);
+        return parts.search.isConnectingTo(from) || (parts.search.isRequesting(from) && ranksHigher);
     }
 
     /**
@@ -171,7 +172,7 @@ final class Admission {
         long bound = place.beaconTimeoutNanos() + context.settings.orphanGrace().toNanos();
         return request.urgency() == Urgency.ORPHAN
                 && place.beaconAge() <= bound
-                && parts.failover.isPlannedUnderMe(from);
+                && parts.failover.isAssignedToThisNode(from);
     }
 
     /**
@@ -187,7 +188,7 @@ final class Admission {
             return false;
         }
         boolean reserved = children.hasReservation(from);
-        parts.changes.giveUp(lost.id(), "unresponsive, and its children are looking for new parents");
+        parts.changes.dropChild(lost.id(), "unresponsive, and its children are looking for new parents");
         if (!reserved && children.hasReservation(from)) {
             // The requester was waiting for a handover of that slot. Removing the child completed it and sent the
             // response.
@@ -201,17 +202,17 @@ final class Admission {
     }
 
     private boolean mayReserve(NodeId from, AttachRequest request) {
-        if (children.contains(from) || children.hasReservation(from, request.movesUnderSender())) {
+        if (children.contains(from) || children.hasReservation(from, request.childToMoveBelow())) {
             return true;
         }
         Slot slot = children.slotOf(request);
         if (slot != Slot.ORDINARY) {
             return children.free(slot) > 0;
         }
-        Optional<NodeId> displacedId = request.movesUnderSender();
+        Optional<NodeId> displacedId = request.childToMoveBelow();
         if (displacedId.isPresent()) {
             Child displaced = children.get(displacedId.get());
-            return displaced != null && !parts.improvement.isBeingMoved(displaced) && children.freeOrphanSlots() > 0;
+            return displaced != null && !parts.improvement.wasAskedToMove(displaced) && children.freeOrphanSlots() > 0;
         }
         return freeSlots(slot, request.urgency()) > 0;
     }

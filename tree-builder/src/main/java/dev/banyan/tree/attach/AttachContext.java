@@ -61,7 +61,7 @@ final class AttachContext {
         return nowNanos;
     }
 
-    void beginTurn(long now) {
+    void beginInput(long now) {
         nowNanos = Math.max(nowNanos, now);
     }
 
@@ -70,7 +70,7 @@ final class AttachContext {
         return effects.isEmpty();
     }
 
-    List<Effect> endTurn() {
+    List<Effect> takeEffects() {
         return effects.take();
     }
 
@@ -82,17 +82,17 @@ final class AttachContext {
         effects.add(new Effect.SendOnLink(to, message));
     }
 
-    void tell(TreeEvent event) {
-        effects.add(new Effect.Tell(event));
+    void publish(TreeEvent event) {
+        effects.add(new Effect.Emit(event));
     }
 
-    void add(Effect effect) {
+    void addEffect(Effect effect) {
         effects.add(effect);
     }
 
     /** Returns a timeout or a pause in nanoseconds, extended while this node or its peers are overloaded. */
     long extendedNanos(Duration usual) {
-        return (starved ? FalseAlarms.MOST : overload.factor()) * usual.toNanos();
+        return (starved ? FalseAlarms.FACTOR_MAX : overload.factor()) * usual.toNanos();
     }
 
     /** Returns the period with a random jitter of up to 25 % either way, so that members do not act in step. */

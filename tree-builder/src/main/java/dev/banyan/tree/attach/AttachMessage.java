@@ -120,7 +120,7 @@ public sealed interface AttachMessage extends TreeMessage {
             Optional<Boolean> lastResort)
             implements AttachMessage {
         /** Returns the displaced child if it must move below the sender, that is, unless this is an exchange. */
-        Optional<NodeId> movesUnderSender() {
+        Optional<NodeId> childToMoveBelow() {
             return offers.isPresent() ? Optional.empty() : displaces;
         }
 
@@ -272,7 +272,7 @@ public sealed interface AttachMessage extends TreeMessage {
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.beacon(this);
+            visitor.rootHeartbeat(this);
         }
     }
 
@@ -526,7 +526,7 @@ public sealed interface AttachMessage extends TreeMessage {
 
         void abdicated(Abdicated message);
 
-        void beacon(RootHeartbeat message);
+        void rootHeartbeat(RootHeartbeat message);
 
         void ancestorPath(AncestorPath message);
 

@@ -61,7 +61,7 @@ public record AttachSettings(
     static final Duration IMPROVE_INTERVAL = Duration.ofSeconds(3);
 
     /** The maximum number of concurrent probes. */
-    static final int PROBE_WIDTH = 8;
+    static final int PARALLEL_PROBES_MAX = 8;
 
     /**
      * The maximum number of redirects in one look, which bounds the cost of a look in a large group. In simulations of
@@ -69,7 +69,7 @@ public record AttachSettings(
      * algorithm, 2.06 parent changes per member, and 779 bytes of control traffic per member and second. With a limit
      * of 8, these figures are 0.966, 2.37 and 794.
      */
-    static final int LOOK_LIMIT = 16;
+    static final int LOOK_REDIRECTS_MAX = 16;
 
     /**
      * The number of peers that are remembered as candidate parents. Must cover the peers that one search measures, or a
@@ -117,11 +117,11 @@ public record AttachSettings(
                 IdleSettings.from(s));
         Duration leastTimeout = settings.beaconInterval.multipliedBy(BEACONS_PER_TIMEOUT);
         if (settings.beaconTimeout.compareTo(leastTimeout) < 0) {
-            throw s.bad(
+            throw s.invalid(
                     "beacon-timeout",
                     "must be at least " + BEACONS_PER_TIMEOUT + " times beacon-interval ("
-                            + Durations.text(settings.beaconInterval) + "), was "
-                            + Durations.text(settings.beaconTimeout));
+                            + Durations.format(settings.beaconInterval) + "), was "
+                            + Durations.format(settings.beaconTimeout));
         }
         return settings;
     }

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Attachment implements TreeProtocol {
     private final AttachParts parts;
-    private final HostInputs inputs;
+    private final InputDispatcher inputs;
     /** The cached result of {@link #earliestTimer}, which costs more to compute than most messages cost to handle. */
     private long wakeNanos = NEVER;
 
-    private long lastTurnNanos;
-    private long placeTurns;
+    private long lastInputNanos;
+    private long positionVersion;
 
     /**
      * Creates the state machine of one node.
@@ -41,47 +41,47 @@ public final class Attachment implements TreeProtocol {
      */
     public Attachment(Member self, AttachSettings settings, RandomGenerator random, BooleanSupplier hasBeenDialled) {
         this.parts = new AttachParts(self, settings, random, hasBeenDialled);
-        this.inputs = new HostInputs(parts);
+        this.inputs = new InputDispatcher(parts);
     }
 
     @Override
     public List<Effect> handle(long nowNanos, Input input) {
-        parts.context.beginTurn(nowNanos);
+        parts.context.beginInput(nowNanos);
         if (!parts.departure.hasLeft()) {
-            noticeStall();
+            detectStall();
             inputs.handle(input);
             if (!inputs.timersUnchanged() || parts.context.now() >= wakeNanos) {
-                placeTurns++;
-                housekeeping();
+                positionVersion++;
+                tickComponents();
                 wakeNanos = earliestTimer();
             }
         }
-        return parts.context.endTurn();
+        return parts.context.takeEffects();
     }
 
     /** Extends the timeouts if this node runs much later than scheduled, because it is overloaded and messages may be waiting unread. */
-    private void noticeStall() {
+    private void detectStall() {
         AttachContext context = parts.context;
-        context.overload.forget(context.now());
+        context.overload.resetIfQuiet(context.now());
         // A component may request a wake-up time that has already passed, which is no sign of a stall.
-        if (Math.max(wakeNanos, lastTurnNanos)
+        if (Math.max(wakeNanos, lastInputNanos)
                 < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
             context.overload.add(context.now());
-            parts.place.stalled();
+            parts.place.recordStall();
         }
-        lastTurnNanos = context.now();
+        lastInputNanos = context.now();
     }
 
-    private void housekeeping() {
+    private void tickComponents() {
         if (!inputs.isStarted()) {
             return;
         }
-        parts.reachability.reservationsLapsed(parts.children.expireReservations());
+        parts.reachability.reservationsExpired(parts.children.expireReservations());
         parts.handover.tick();
         parts.search.tick();
         parts.reconnect.tick();
         parts.claims.tick();
-        parts.otherTree.tick();
+        parts.treeSwitch.tick();
         parts.changes.tick();
         parts.idle.tick();
         parts.rootDuty.tick();
@@ -110,7 +110,7 @@ public final class Attachment implements TreeProtocol {
         next = Math.min(next, parts.roster.nextEvictionNanos());
         next = Math.min(next, parts.departure.nextWakeNanos());
         next = Math.min(next, parts.claims.nextWakeNanos());
-        next = Math.min(next, parts.otherTree.nextWakeNanos());
+        next = Math.min(next, parts.treeSwitch.nextWakeNanos());
         next = Math.min(next, parts.changes.nextWakeNanos());
         next = Math.min(next, parts.reports.nextWakeNanos());
         next = Math.min(next, parts.idle.nextWakeNanos());
@@ -120,16 +120,16 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** Returns a counter that increases with each input that may have changed the parent, the children or the root. */
-    public long placeTurns() {
-        return placeTurns;
+    public long positionVersion() {
+        return positionVersion;
     }
 
     /**
      * Records that the host has only now sent the messages for a peer, because it had to open a connection first. Round
      * trips are timed from this moment, so that they exclude the handshakes.
      */
-    public void mailSent(long nowNanos, NodeId peer) {
-        parts.probes.sent(nowNanos, peer);
+    public void delayedMailSent(long nowNanos, NodeId peer) {
+        parts.probes.restartTiming(nowNanos, peer);
     }
 
     /** The parent; empty at the root and while searching. */
@@ -155,9 +155,9 @@ public final class Attachment implements TreeProtocol {
     /**
      * Subscribes to a {@link RootHeartbeatStream} of the parent, from which this node then reads heartbeats instead of
      * receiving them as inputs. This makes large simulations cheaper. The subscription ends when the parent or root
-     * changes, a heartbeat arrives as an input, or {@link #leaveStream} is called.
+     * changes, a heartbeat arrives as an input, or {@link #unfollowHeartbeats} is called.
      *
-     * <p>The call has no effect while this node {@linkplain #missesBeacon searches because of a heartbeat timeout}. The
+     * <p>The call has no effect while this node {@linkplain #hasLostHeartbeat searches because of a heartbeat timeout}. The
      * host must then deliver the heartbeat as an input, so that the heartbeat ends the search.
      *
      * @param from the sender of the heartbeats; the call is ignored unless it is the parent
@@ -165,11 +165,11 @@ public final class Attachment implements TreeProtocol {
      * @return whether the host must repeat the call on the children, because the subscription is new or this node's
      *     delay from the root has changed
      */
-    public boolean hear(RootHeartbeatStream stream, NodeId from, long parentDelayNanos) {
+    public boolean followHeartbeats(RootHeartbeatStream stream, NodeId from, long parentDelayNanos) {
         boolean changed = !parts.departure.hasLeft()
-                && !missesBeacon()
+                && !hasLostHeartbeat()
                 && parts.place.hasParent(from)
-                && parts.place.hear(stream, parentDelayNanos);
+                && parts.place.followHeartbeats(stream, parentDelayNanos);
         if (changed) {
             wakeNanos = earliestTimer();
         }
@@ -177,18 +177,18 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** Unsubscribes from the stream, and keeps its last heartbeat as if it had arrived as an input. */
-    public void leaveStream() {
-        parts.place.leaveStream();
+    public void unfollowHeartbeats() {
+        parts.place.unfollowHeartbeats();
         wakeNanos = earliestTimer();
     }
 
     /** The stream to which this node subscribes; null if there is none. */
-    public @Nullable RootHeartbeatStream stream() {
+    public @Nullable RootHeartbeatStream heartbeatStream() {
         return parts.place.stream();
     }
 
     /** Whether this node is searching for another parent because the root heartbeat timed out. */
-    public boolean missesBeacon() {
+    public boolean hasLostHeartbeat() {
         return parts.search.hasCause(TreeEvent.Cause.BEACON_LOST);
     }
 
@@ -223,7 +223,7 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** The peers that this node knows, in ascending order: its parent, its children and its candidate parents. */
-    public List<NodeId> peersRemembered() {
+    public List<NodeId> knownPeers() {
         TreeSet<NodeId> peers = new TreeSet<>(parts.table.nodes());
         peers.addAll(children());
         parent().ifPresent(peers::add);
@@ -305,7 +305,7 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** The number of descendants that have lost their path to this node and have not been evicted yet. */
-    public int missingCount() {
+    public int missingDescendantCount() {
         return parts.roster.missingCount();
     }
 
@@ -325,7 +325,7 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** The number of round-trip times and peer coordinates that were rejected as implausible. */
-    public long refusedCoordinates() {
+    public long implausibleSampleCount() {
         return parts.vivaldi.rejectedCount();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * probes each peer only once per round, so it would lose an evicted peer as a candidate.
  */
 final class CandidateTable {
-    static final class Known {
+    static final class KnownPeer {
         final NodeId node;
         long rttNanos;
         long rttAtNanos;
@@ -27,11 +27,11 @@ final class CandidateTable {
 
         long heardAtNanos;
         long positionAtNanos;
-        long fruitlessUntilNanos = Long.MIN_VALUE;
+        long exploredUntilNanos = Long.MIN_VALUE;
         private int offerNumber = -1;
         private int searchNumber = -1;
 
-        Known(NodeId node) {
+        KnownPeer(NodeId node) {
             this.node = node;
         }
 
@@ -45,8 +45,8 @@ final class CandidateTable {
         }
 
         /** Whether a search for a better parent has recently listed this peer's children. Such searches then skip it while it is full. */
-        boolean isFruitless(long nowNanos) {
-            return nowNanos < fruitlessUntilNanos;
+        boolean wasExplored(long nowNanos) {
+            return nowNanos < exploredUntilNanos;
         }
     }
 
@@ -59,7 +59,7 @@ final class CandidateTable {
     private final MoveMargin margin;
     private final Vivaldi vivaldi;
     /** The entries in insertion order. Hashed, because a search looks up dozens of peers. */
-    private final LinkedHashMap<NodeId, Known> known = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, KnownPeer> known = new LinkedHashMap<>();
 
     private int searchNumber;
     private int offerNumber;
@@ -71,24 +71,24 @@ final class CandidateTable {
     }
 
     @Nullable
-    Known get(NodeId node) {
+    KnownPeer get(NodeId node) {
         return known.get(node);
     }
 
     @Nullable
     Position position(NodeId node) {
-        Known k = known.get(node);
+        KnownPeer k = known.get(node);
         return k == null ? null : k.position;
     }
 
     boolean isMeasured(NodeId node) {
-        Known k = known.get(node);
+        KnownPeer k = known.get(node);
         return k != null && k.isMeasured();
     }
 
     /** Returns the round-trip time if it was measured within the last {@value #RECENT_NANOS} ns, and 0 otherwise. */
     long recentRttNanos(NodeId node) {
-        Known k = known.get(node);
+        KnownPeer k = known.get(node);
         return k != null && context.now() - k.rttAtNanos < RECENT_NANOS ? k.rttNanos : 0;
     }
 
@@ -97,44 +97,44 @@ final class CandidateTable {
         searchNumber++;
     }
 
-    void offered(List<Candidate> nearestFirst) {
+    void recordCandidates(List<Candidate> nearestFirst) {
         // Incrementing the number unmarks all previously offered candidates at once. Clearing a flag in every entry
         // would slow large simulations down noticeably.
         offerNumber++;
         for (Candidate candidate : nearestFirst) {
-            Known k = touch(candidate.node());
+            KnownPeer k = touch(candidate.node());
             k.offerNumber = offerNumber;
-            measured(k, candidate.rttNanos());
+            recordRtt(k, candidate.rttNanos());
         }
-        shrink();
+        evictExcess();
     }
 
     /** Records the round-trip time and position from a response to a probe or an attach request. */
-    void answered(NodeId node, long rttNanos, Position position) {
-        Known k = touch(node);
+    void recordResponse(NodeId node, long rttNanos, Position position) {
+        KnownPeer k = touch(node);
         k.searchNumber = searchNumber;
-        measured(k, rttNanos);
+        recordRtt(k, rttNanos);
         k.setPosition(position, context.now());
-        shrink();
+        evictExcess();
     }
 
     /** Records a peer's position from a message that yields no round-trip time. */
-    void heard(NodeId node, Position position) {
+    void recordPosition(NodeId node, Position position) {
         touch(node).setPosition(position, context.now());
-        shrink();
+        evictExcess();
     }
 
     /** Records the position of a child that a redirect has listed. The child's round-trip time is not updated. */
-    void hinted(Position parent, ChildHint hint) {
+    void recordHint(Position parent, ChildHint hint) {
         touch(hint.child()).setPosition(hint.position(parent, context.settings), context.now());
-        shrink();
+        evictExcess();
     }
 
-    /** Marks a full peer as {@linkplain Known#isFruitless explored} for the given time. A time of 0 removes the mark. */
-    void fruitless(NodeId node, long nanos) {
-        Known k = known.get(node);
+    /** Marks a full peer as {@linkplain KnownPeer#wasExplored explored} for the given time. A time of 0 removes the mark. */
+    void markExplored(NodeId node, long nanos) {
+        KnownPeer k = known.get(node);
         if (k != null) {
-            k.fruitlessUntilNanos = context.now() + nanos;
+            k.exploredUntilNanos = context.now() + nanos;
         }
     }
 
@@ -142,9 +142,9 @@ final class CandidateTable {
         known.remove(node);
     }
 
-    private void measured(Known k, long rttNanos) {
+    private void recordRtt(KnownPeer k, long rttNanos) {
         if (k.isMeasured()) {
-            margin.measuredAgain(k.rttNanos, rttNanos);
+            margin.updateSpread(k.rttNanos, rttNanos);
         }
         // Queueing can only increase a round-trip time, so keep the minimum. A larger value replaces the minimum only
         // when the minimum is older than twice AttachSettings.IMPROVE_INTERVAL.
@@ -155,10 +155,10 @@ final class CandidateTable {
         }
     }
 
-    private Known touch(NodeId node) {
-        Known k = known.get(node);
+    private KnownPeer touch(NodeId node) {
+        KnownPeer k = known.get(node);
         if (k == null) {
-            k = new Known(node);
+            k = new KnownPeer(node);
             known.put(node, k);
         }
         k.heardAtNanos = context.now();
@@ -166,12 +166,12 @@ final class CandidateTable {
     }
 
     /** Evicts entries down to the limit. Eviction is batched, because one search adds dozens of peers. */
-    private void shrink() {
+    private void evictExcess() {
         int limit = AttachSettings.CANDIDATE_LIMIT;
         if (known.size() <= limit + limit / 3) {
             return;
         }
-        List<Known> leastUsefulFirst = new ArrayList<>(known.values());
+        List<KnownPeer> leastUsefulFirst = new ArrayList<>(known.values());
         // A chain of comparators would slow large simulations down noticeably.
         leastUsefulFirst.sort((a, b) -> isEvictedLast(a) != isEvictedLast(b)
                 ? Boolean.compare(isEvictedLast(a), isEvictedLast(b))
@@ -179,11 +179,11 @@ final class CandidateTable {
         leastUsefulFirst.subList(0, known.size() - limit).forEach(k -> known.remove(k.node));
     }
 
-    private boolean isEvictedLast(Known k) {
+    private boolean isEvictedLast(KnownPeer k) {
         return k.offerNumber == offerNumber || k.searchNumber == searchNumber;
     }
 
-    Iterable<Known> all() {
+    Iterable<KnownPeer> all() {
         return known.values();
     }
 
@@ -200,7 +200,7 @@ final class CandidateTable {
         return all.stream().limit(limit).map(Estimate::node).toList();
     }
 
-    private long likelyRttNanos(Known k) {
+    private long likelyRttNanos(KnownPeer k) {
         if (k.isMeasured()) {
             return k.rttNanos;
         }

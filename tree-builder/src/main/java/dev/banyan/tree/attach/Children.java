@@ -81,7 +81,7 @@ final class Children {
         }
 
         /** Whether the child has no ordinary slot, and so is not offered to other members as a parent. */
-        boolean isOutbound() {
+        boolean lacksOrdinarySlot() {
             return slot != Slot.ORDINARY;
         }
     }
@@ -117,10 +117,10 @@ final class Children {
     }
 
     /** Returns the children in ordinary slots, which other members may choose as their parent. */
-    Collection<Child> dialable() {
+    Collection<Child> ordinary() {
         return count(Slot.ORDINARY) == count()
                 ? all()
-                : all().stream().filter(child -> !child.isOutbound()).toList();
+                : all().stream().filter(child -> !child.lacksOrdinarySlot()).toList();
     }
 
     List<NodeId> ids() {
@@ -221,7 +221,7 @@ final class Children {
                 request.child(),
                 request.attachNumber(),
                 request.rttNanos(),
-                request.movesUnderSender(),
+                request.childToMoveBelow(),
                 slotOf(request),
                 context.now() + context.extendedNanos(AttachSettings.RESERVATION_TIME));
         reservations.put(request.child().id(), reservation);
@@ -302,7 +302,7 @@ final class Children {
     /** Describes the children in ordinary slots, nearest first, for a redirect. */
     List<ChildHint> hints(SubtreeMembers roster) {
         List<ChildHint> hints = new ArrayList<>();
-        for (Child child : dialable()) {
+        for (Child child : ordinary()) {
             hints.add(new ChildHint(
                     child.id(),
                     child.rttNanos,

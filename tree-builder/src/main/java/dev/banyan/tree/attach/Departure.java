@@ -49,7 +49,7 @@ final class Departure {
         if (parts.place.isRoot() && successor != null) {
             context.send(successor.id(), new AttachMessage.Abdicated(1));
         }
-        parts.rootDuty.passOn(new AttachMessage.Leaving(parts.place.isRoot()));
+        parts.rootDuty.sendToChildren(new AttachMessage.Leaving(parts.place.isRoot()));
     }
 
     /** Completes the departure once all children have moved or the timeout has expired. */
@@ -60,10 +60,10 @@ final class Departure {
         NodeId parent = parts.place.parent();
         if (parent != null) {
             context.sendOnLink(parent, new AttachMessage.Detached(true));
-            context.add(new Effect.CloseLink(parent, "leaving"));
+            context.addEffect(new Effect.CloseLink(parent, "leaving"));
         }
         for (NodeId child : parts.children.ids()) {
-            context.add(new Effect.CloseLink(child, "leaving"));
+            context.addEffect(new Effect.CloseLink(child, "leaving"));
         }
         parts.search.cancel("leaving");
         end();
@@ -72,6 +72,6 @@ final class Departure {
     /** Marks the departure as complete and publishes {@link TreeEvent.Left}. */
     void end() {
         left = true;
-        context.tell(new TreeEvent.Left());
+        context.publish(new TreeEvent.Left());
     }
 }

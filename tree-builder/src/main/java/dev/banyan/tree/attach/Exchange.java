@@ -1,6 +1,6 @@
 package dev.banyan.tree.attach;
 
-import dev.banyan.tree.attach.Takeover.Searcher;
+import dev.banyan.tree.attach.Displacement.Searcher;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.Vivaldi;
 
@@ -28,10 +28,10 @@ final class Exchange {
      *     Only a negative result justifies the swap. The result is 0 if the searching node would save too little, or if
      *     the coordinates are unknown or too uncertain
      */
-    long withOtherChild(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
+    long swapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
         Coordinate formerParent = searcher.place().parentCoordinate();
         Coordinate theirs = hint.coordinate();
-        long saved = saved(searcher, parent, position);
+        long saved = savingNanos(searcher, parent, position);
         if (saved == 0 || formerParent == null || !isReliable(formerParent) || !isReliable(theirs)) {
             return 0;
         }
@@ -39,16 +39,16 @@ final class Exchange {
         long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
         long delayAfter = searcher.place().parentDelayNanos() + rttAfter / 2;
         long linkCostChange = cost.ofLinkNanos(rttAfter) - cost.ofLinkNanos(hint.rttNanos());
-        long requiredSaving = margin.nanos(delayAfter) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
+        long requiredSaving = margin.minSavingNanos(delayAfter) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
         return -saved * searcher.subtreeSize()
                 + (delayAfter - delayBefore) * hint.subtreeSize()
                 + linkCostChange
                 + requiredSaving;
     }
 
-    /** Like {@link #withOtherChild}, but the child is the searching node's own parent, and would move below the searching node. */
-    long withParent(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
-        long saved = saved(searcher, parent, position);
+    /** Like {@link #swapCostNanos}, but the child is the searching node's own parent, and would move below the searching node. */
+    long parentSwapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+        long saved = savingNanos(searcher, parent, position);
         if (saved == 0) {
             return 0;
         }
@@ -56,7 +56,7 @@ final class Exchange {
         long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
         long delayAfter =
                 position.delayNanos() + parent.rttNanos / 2 + searcher.place().parentRttNanos() / 2;
-        long requiredSaving = margin.nanos(delayAfter) * Math.max(searcher.subtreeSize(), others);
+        long requiredSaving = margin.minSavingNanos(delayAfter) * Math.max(searcher.subtreeSize(), others);
         return -saved * searcher.subtreeSize() + (delayAfter - delayBefore) * others + requiredSaving;
     }
 
@@ -73,8 +73,8 @@ final class Exchange {
      * Returns the cost that the searching node saves below {@code parent}, compared with its best position without an
      * exchange; 0 if the saving does not exceed the {@link MoveMargin}.
      */
-    private long saved(Searcher searcher, CandidateTable.Known parent, Position position) {
+    private long savingNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position) {
         long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
-        return saved > margin.nanos(position.delayNanos() + parent.rttNanos / 2) ? saved : 0;
+        return saved > margin.minSavingNanos(position.delayNanos() + parent.rttNanos / 2) ? saved : 0;
     }
 }

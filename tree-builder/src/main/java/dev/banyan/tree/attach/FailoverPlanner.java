@@ -77,7 +77,7 @@ final class FailoverPlanner {
             for (Child child : unassigned) {
                 for (PlannedNode target : plannedNodes) {
                     long delay = target.delayNanos + target.oneWayToPlannerNanos + child.rttNanos / 2;
-                    long cost = delay + ParentCost.betweenNanos(child.member.site(), target.site);
+                    long cost = delay + ParentCost.penaltyBetweenNanos(child.member.site(), target.site);
                     if (target.free > 0 && cost < best) {
                         best = cost;
                         bestChild = child;

@@ -31,7 +31,7 @@ final class Handover {
      * child of this node, a different handover is running, the child was recently asked to move, or this node is about
      * to change its own parent.
      */
-    boolean begin(NodeId requester, AttachRequest request) {
+    boolean tryBegin(NodeId requester, AttachRequest request) {
         Child child = request.displaces().map(parts.children::get).orElse(null);
         if (child == null) {
             return false;
@@ -43,7 +43,7 @@ final class Handover {
             pending = new Pending(child.id(), requester, request, known.endsNanos());
             return true;
         }
-        if (known != null || parts.improvement.isBeingMoved(child) || parts.search.isMoving()) {
+        if (known != null || parts.improvement.wasAskedToMove(child) || parts.search.isMoving()) {
             return false;
         }
         long ends = context.now() + AttachSettings.HANDOVER_TIME.toNanos();

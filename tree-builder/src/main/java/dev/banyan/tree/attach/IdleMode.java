@@ -43,7 +43,7 @@ final class IdleMode {
     /** The heartbeat rate that the parent has announced; on the root, the rate that it has selected. */
     private Pace announcedPace = FULL_RATE;
 
-    private boolean activityLasts;
+    private boolean activityOngoing;
     private long activityReportedAtNanos;
     private long changedAtNanos;
     private long dataAtNanos = Long.MIN_VALUE;
@@ -67,24 +67,24 @@ final class IdleMode {
     }
 
     /** Records activity of this node. Ongoing ("lasting") activity is reported again periodically until the next call. */
-    void hostActive(Input.Activity activity) {
-        activityLasts = activity.lasting();
+    void recordLocalActivity(Input.Activity activity) {
+        activityOngoing = activity.lasting();
         reportActivity();
     }
 
     private void reportActivity() {
         activityReportedAtNanos = context.now();
-        dataFlows();
+        recordDataActivity();
     }
 
     /** Handles a child's report of activity in its subtree. */
-    void reported(Child child, AttachMessage.Active report) {
+    void childReportedActivity(Child child, AttachMessage.Active report) {
         if (report.dataOnly().isEmpty()) {
             treeChanged();
             return;
         }
         child.activeUntilNanos = context.now() + idleAfterNanos;
-        dataFlows();
+        recordDataActivity();
         announce(child);
     }
 
@@ -92,16 +92,16 @@ final class IdleMode {
     void treeChanged() {
         changedAtNanos = context.now();
         if (place.isRoot()) {
-            pace(FULL_RATE);
+            changePace(FULL_RATE);
         } else if (context.now() >= nextChangeReportNanos && reportToParent(new AttachMessage.Active())) {
             nextChangeReportNanos = context.now() + REPORT_GAP_NANOS;
         }
     }
 
-    private void dataFlows() {
+    private void recordDataActivity() {
         dataAtNanos = context.now();
         if (place.isRoot()) {
-            pace(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
+            changePace(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
         } else if (context.now() >= nextDataReportNanos
                 && !context.self.isMetered()
                 && reportToParent(new AttachMessage.Active(DATA_ONLY))) {
@@ -125,7 +125,7 @@ final class IdleMode {
      *     the rest of the tree
      */
     void placeChanged(boolean optimisation) {
-        pace(FULL_RATE);
+        changePace(FULL_RATE);
         rootDuty.sendNextHeartbeatToAll();
         reportAgain();
         if (!optimisation) {
@@ -134,8 +134,8 @@ final class IdleMode {
     }
 
     /** Adopts the heartbeat rate that the parent has announced. */
-    void announced(Pace announced) {
-        pace(announced);
+    void paceAnnounced(Pace announced) {
+        changePace(announced);
         if (announced.intervalNanos() > 0) {
             reportAgain();
         }
@@ -144,21 +144,21 @@ final class IdleMode {
     private void reportAgain() {
         nextChangeReportNanos = context.now();
         nextDataReportNanos = context.now();
-        if (activityLasts) {
+        if (activityOngoing) {
             reportActivity();
         }
     }
 
-    void starved(boolean nowStarved) {
+    void setStarved(boolean nowStarved) {
         if (context.starved && !nowStarved) {
             context.recoveredNanos = context.now();
         }
         context.starved = nowStarved;
-        adopt(announcedPace);
+        applyPace(announcedPace);
     }
 
     /** Sends a new child the rate of its link, unless that is {@link #FULL_RATE}, which the child assumes. */
-    void greet(NodeId node) {
+    void announceToNewChild(NodeId node) {
         Child child = children.get(node);
         if (child != null) {
             announce(child);
@@ -171,7 +171,7 @@ final class IdleMode {
      * @param reattaches whether this node was cut off from the root until this heartbeat; its children may be cut off
      *     too, so all of them get the heartbeat
      */
-    void passOn(AttachMessage.RootHeartbeat heartbeat, boolean reattaches) {
+    void forwardHeartbeat(AttachMessage.RootHeartbeat heartbeat, boolean reattaches) {
         if (reattaches) {
             rootDuty.sendNextHeartbeatToAll();
         }
@@ -184,20 +184,20 @@ final class IdleMode {
                 context.settings.beaconInterval().toNanos());
     }
 
-    private void pace(Pace pace) {
+    private void changePace(Pace pace) {
         if (!pace.equals(announcedPace)) {
-            adopt(pace);
+            applyPace(pace);
         }
     }
 
-    private void adopt(Pace pace) {
+    private void applyPace(Pace pace) {
         announcedPace = pace;
         long effectiveNanos =
                 context.starved && pace.intervalNanos() == 0 ? reducedIntervalNanos() : pace.intervalNanos();
         if (effectiveNanos != place.idleIntervalNanos()) {
-            place.pace(effectiveNanos);
+            place.setIdleInterval(effectiveNanos);
             if (effectiveNanos == 0 && place.isRoot()) {
-                rootDuty.beatNow();
+                rootDuty.makeHeartbeatDue();
             }
         }
         announceAll();
@@ -240,7 +240,7 @@ final class IdleMode {
     }
 
     private long activityReportDueNanos() {
-        return activityLasts && idleAfterNanos > 0
+        return activityOngoing && idleAfterNanos > 0
                 ? activityReportedAtNanos + idleAfterNanos / REPORTS_PER_TIMEOUT
                 : Long.MAX_VALUE;
     }
@@ -253,7 +253,7 @@ final class IdleMode {
             announceAll();
         }
         if (place.isRoot() && idleAfterNanos > 0 && context.now() - changedAtNanos >= idleAfterNanos) {
-            pace(dataAtNanos > context.now() - idleAfterNanos ? DATA_RATE : new Pace(reducedIntervalNanos()));
+            changePace(dataAtNanos > context.now() - idleAfterNanos ? DATA_RATE : new Pace(reducedIntervalNanos()));
         }
     }
 }

@@ -34,10 +34,10 @@ public record IdleSettings(Duration after, Duration beaconInterval) {
         // NICE pauses while the tree is idle. The default lets it converge after the last join.
         Duration after = attach.duration("idle-after", Duration.ofSeconds(20));
         if (!after.isZero() && after.compareTo(AFTER_MIN) < 0) {
-            throw attach.bad(
+            throw attach.invalid(
                     "idle-after",
-                    "must be 0 (never idle) or at least " + Durations.text(AFTER_MIN) + ", was "
-                            + Durations.text(after));
+                    "must be 0 (never idle) or at least " + Durations.format(AFTER_MIN) + ", was "
+                            + Durations.format(after));
         }
         // An idle link carries keep-alives at half of this interval. A child regards its parent as unresponsive when a
         // keep-alive is 750 ms overdue.

@@ -28,10 +28,10 @@ final class Improvement {
      * A node behind NAT with a remote parent makes this many extra looks before the interval starts to double, so that
      * the members of a branch office that start together find each other.
      */
-    private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
+    private static final int EXTRA_LOOKS_BEHIND_NAT = 3;
 
     /**
-     * The number of unsuccessful looks, besides the {@link #PROMPT_LOOKS_BEHIND_NAT}, after which a metered node stops
+     * The number of unsuccessful looks, besides the {@link #EXTRA_LOOKS_BEHIND_NAT}, after which a metered node stops
      * looking until it has a new parent. Each look costs traffic, because it opens connections.
      */
     private static final int METERED_LOOKS = 1;
@@ -58,12 +58,12 @@ final class Improvement {
         this.context = parts.context;
     }
 
-    /** Suspends or resumes voluntary moves. Suspending cancels a running look, unless {@link #isHeld} exempts it. */
-    void hold(boolean nowHeld) {
+    /** Suspends or resumes voluntary moves. Suspending cancels a running look, unless {@link #areMovesSuspended} exempts it. */
+    void suspendMoves(boolean nowHeld) {
         context.movesHeld = nowHeld;
         boolean voluntary =
                 parts.search.goal().filter(g -> g.urgency() == Urgency.MOVE).isPresent();
-        if (isHeld() && voluntary) {
+        if (areMovesSuspended() && voluntary) {
             parts.search.cancel("parent changes are paused");
         }
     }
@@ -72,15 +72,15 @@ final class Improvement {
      * Whether voluntary moves are suspended. A node behind NAT with a remote parent is exempt: until it finds a local
      * parent, it downloads a separate copy of the transfer over its network's uplink.
      */
-    private boolean isHeld() {
+    private boolean areMovesSuspended() {
         return context.movesHeld && (!context.self.isBehindNat() || parts.place.hasLocalParent());
     }
 
     /** Resets the search interval after this node has attached to a new parent. */
     void resetInterval() {
-        failedLooks = parts.place.hasLocalParent() ? 0 : -PROMPT_LOOKS_BEHIND_NAT;
+        failedLooks = parts.place.hasLocalParent() ? 0 : -EXTRA_LOOKS_BEHIND_NAT;
         idleLooks = 0;
-        schedule();
+        scheduleLook();
         if (promised != null) {
             // In an exchange, a slot becomes free at the promised parent when the other member takes this node's old
             // slot. Allow time for that member's attach request and dial.
@@ -96,9 +96,9 @@ final class Improvement {
 
     /**
      * Follows the root's advice to move to a parent in a nearer site, unless this node is busy. Suspended moves count
-     * as busy even if {@link #isHeld} exempts this node. The root repeats its advice later.
+     * as busy even if {@link #areMovesSuspended} exempts this node. The root repeats its advice later.
      */
-    void advise(List<NodeId> parents) {
+    void followAdvice(List<NodeId> parents) {
         boolean busy = context.movesHeld || parts.departure.isLeaving() || parts.search.isActive();
         if (!busy && parts.place.parent() != null && !parts.children.hasReservations()) {
             if (parts.children.freeSlots() == 0 && parents.stream().allMatch(this::isKnownToBeFull)) {
@@ -106,7 +106,7 @@ final class Improvement {
             }
 
             long costNanos = parts.place.costNanos(parts.cost, parts.roster.sizeWithSelf());
-            parts.search.beginAmong(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), parents);
+            parts.search.beginAmong(Goal.cheaperThan(costNanos - ParentCost.SITE_STEP_NANOS / 2), parents);
         }
     }
 
@@ -127,10 +127,10 @@ final class Improvement {
                     || member.slots() - tree.childrenOf(member).size() < 2) {
                 continue;
             }
-            for (Child child : parts.children.dialable()) {
+            for (Child child : parts.children.ordinary()) {
                 boolean fits =
                         child.member.site().equals(member.site()) && !child.id().equals(parts.roster.via(member.id()));
-                if (fits && !isBeingMoved(child)) {
+                if (fits && !wasAskedToMove(child)) {
                     askToMove(child, member.id());
                     return;
                 }
@@ -144,9 +144,9 @@ final class Improvement {
 
     /**
      * Schedules the next look. The interval doubles with each unsuccessful look, so that a stable tree causes little
-     * traffic; see {@link #PROMPT_LOOKS_BEHIND_NAT} and {@link #tick} for the exceptions.
+     * traffic; see {@link #EXTRA_LOOKS_BEHIND_NAT} and {@link #tick} for the exceptions.
      */
-    private void schedule() {
+    private void scheduleLook() {
         nextLookNanos = context.now() + context.jittered(intervalNanos());
     }
 
@@ -158,7 +158,7 @@ final class Improvement {
     }
 
     long nextWakeNanos() {
-        boolean paused = isHeld() || parts.departure.isLeaving() || parts.place.parent() == null;
+        boolean paused = areMovesSuspended() || parts.departure.isLeaving() || parts.place.parent() == null;
         return paused ? Long.MAX_VALUE : nextLookNanos;
     }
 
@@ -166,9 +166,9 @@ final class Improvement {
         if (context.now() < nextLookNanos) {
             return;
         }
-        if ((context.overload.factor() == FalseAlarms.MOST || context.starved) && promised == null) {
+        if ((context.overload.factor() == FalseAlarms.FACTOR_MAX || context.starved) && promised == null) {
             // Under overload, round-trip times reflect queueing. A move would be arbitrary and add to the load.
-            schedule();
+            scheduleLook();
             return;
         }
         // Members that accept no connections spread evenly over their parents by random moves, which takes several
@@ -177,21 +177,21 @@ final class Improvement {
         boolean balancing = parts.choice.takeImbalance() && !context.self.isMetered();
         failedLooks += balancing ? 0 : 1;
         parts.reports.reportCoordinate();
-        schedule();
+        scheduleLook();
         boolean savesTraffic = context.self.isMetered() && failedLooks > METERED_LOOKS;
-        if (isHeld() || savesTraffic || parts.departure.isLeaving()) {
+        if (areMovesSuspended() || savesTraffic || parts.departure.isLeaving()) {
             return;
         }
-        emptyOrphanSlot();
+        vacateOrphanSlot();
         if (parts.place.parent() == null || parts.search.isActive() || parts.children.hasReservations()) {
             return;
         }
         long bound = parts.place.costNanos(parts.cost, parts.roster.sizeWithSelf())
-                - parts.margin.nanos(parts.place.delayNanos());
+                - parts.margin.minSavingNanos(parts.place.delayNanos());
         if (parts.place.isIdle() && promised == null && !balancing && !isWorthALookWhileIdle(bound)) {
             return;
         }
-        parts.search.begin(Goal.better(bound), List.of());
+        parts.search.begin(Goal.cheaperThan(bound), List.of());
         promised = null;
     }
 
@@ -210,19 +210,19 @@ final class Improvement {
      * If a child occupies a slot that is kept for orphans, asks the child with the smallest subtree to move below the
      * nearest sibling that has two free slots and is not in a more distant site.
      */
-    private void emptyOrphanSlot() {
+    private void vacateOrphanSlot() {
         if (!parts.children.isOvercommitted()) {
             return;
         }
         Child smallest = null;
-        for (Child child : parts.children.dialable()) {
+        for (Child child : parts.children.ordinary()) {
             boolean smaller = smallest == null || parts.roster.size(child.id()) < parts.roster.size(smallest.id());
-            if (!isBeingMoved(child) && smaller) {
+            if (!wasAskedToMove(child) && smaller) {
                 smallest = child;
             }
         }
         Child target = null;
-        for (Child child : parts.children.dialable()) {
+        for (Child child : parts.children.ordinary()) {
             boolean nearer = child.freeSlots > 1 && (target == null || child.rttNanos < target.rttNanos);
             if (smallest != null && child != smallest && nearer && !leavesItsSite(smallest, child)) {
                 target = child;
@@ -234,11 +234,11 @@ final class Improvement {
     }
 
     private boolean leavesItsSite(Child moved, Child target) {
-        return ParentCost.betweenNanos(moved.member.site(), target.member.site())
-                > ParentCost.betweenNanos(moved.member.site(), context.self.site());
+        return ParentCost.penaltyBetweenNanos(moved.member.site(), target.member.site())
+                > ParentCost.penaltyBetweenNanos(moved.member.site(), context.self.site());
     }
 
-    boolean isBeingMoved(Child child) {
+    boolean wasAskedToMove(Child child) {
         return child.askedToMoveAtNanos != Long.MIN_VALUE
                 && context.now() - child.askedToMoveAtNanos < 2 * AttachSettings.IMPROVE_INTERVAL.toNanos();
     }

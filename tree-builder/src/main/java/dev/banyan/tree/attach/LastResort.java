@@ -71,6 +71,6 @@ final class LastResort {
 
     private boolean isAttached(NodeId node) {
         Position position = table.position(node);
-        return position != null && position.attached() && ParentChoice.followsFittingRoot(position, place);
+        return position != null && position.attached() && ParentChoice.hasAcceptableRoot(position, place);
     }
 }

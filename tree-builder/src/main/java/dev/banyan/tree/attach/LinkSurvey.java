@@ -70,7 +70,7 @@ final class LinkSurvey {
     }
 
     /** Marks the summary as stale, because the children, their round-trip times or their summaries have changed. */
-    void changed() {
+    void markStale() {
         stale = true;
     }
 
@@ -79,11 +79,11 @@ final class LinkSurvey {
         reported = Links.NONE;
     }
 
-    Links links() {
+    Links summary() {
         return current;
     }
 
-    /** Increases whenever {@link #links} changes. */
+    /** Increases whenever {@link #summary} changes. */
     long revision() {
         return revision;
     }
@@ -93,7 +93,7 @@ final class LinkSurvey {
         if (stale && !context.starved) {
             stale = false;
             Links next = context.site().isLabelled() || context.self.isBehindNat() ? Links.NONE : summarize();
-            if (differs(next, current)) {
+            if (differsMuch(next, current)) {
                 current = next;
                 revision++;
             }
@@ -154,14 +154,14 @@ final class LinkSurvey {
         return distant.size() > longLinksMax ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
     }
 
-    private static boolean differs(Links one, Links other) {
+    private static boolean differsMuch(Links one, Links other) {
         return one.scattered() != other.scattered()
                 || !one.distant().equals(other.distant())
-                || differs(one.insideNanos(), other.insideNanos())
-                || differs(one.betweenNanos(), other.betweenNanos());
+                || differsMuch(one.insideNanos(), other.insideNanos())
+                || differsMuch(one.betweenNanos(), other.betweenNanos());
     }
 
-    private static boolean differs(long oneNanos, long otherNanos) {
+    private static boolean differsMuch(long oneNanos, long otherNanos) {
         return Math.max(oneNanos, otherNanos)
                 > CHANGE_FACTOR * Math.max(SiteInference.INSIDE_NANOS_MIN, Math.min(oneNanos, otherNanos));
     }
@@ -208,6 +208,6 @@ final class LinkSurvey {
         minRttByLandmark.clear();
         nextProbeNanos = Long.MAX_VALUE;
         measureEndsNanos = Long.MAX_VALUE;
-        parts.sites.passUp(new SiteMessage.Measured(context.id(), times));
+        parts.sites.forwardToRoot(new SiteMessage.Measured(context.id(), times));
     }
 }

@@ -29,7 +29,7 @@ public record MembershipRecord(Member member, long attachNumber, Optional<NodeId
     }
 
     @Override
-    public MembershipRecord ended() {
+    public MembershipRecord asEnded() {
         return new MembershipRecord(member, attachNumber, Optional.empty(), false, false);
     }
 

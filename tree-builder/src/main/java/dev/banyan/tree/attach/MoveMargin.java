@@ -19,12 +19,12 @@ final class MoveMargin {
     }
 
     /** Updates the smoothed spread with two successive round-trip times of the same peer. */
-    void measuredAgain(long beforeNanos, long latestNanos) {
+    void updateSpread(long beforeNanos, long latestNanos) {
         spreadNanos += (Math.abs(latestNanos - beforeNanos) - spreadNanos) / SMOOTHING;
     }
 
     /** Returns the minimum saving for a node with the given delay from the root. */
-    long nanos(long delayNanos) {
+    long minSavingNanos(long delayNanos) {
         long part = (long) (settings.improveMargin() * delayNanos);
         long noise = (long) (IMPROVE_NOISE * spreadNanos / 2);
         return Math.max(settings.improveMinimum().toNanos(), Math.max(part, noise));

@@ -11,29 +11,29 @@ import java.util.Map;
 
 /**
  * An index of the members of a subtree that are behind NAT and accept children. They are grouped by {@link
- * Site#network}, normally their public address. One public address can serve several local networks, each of which is a
+ * Site#networkKey}, normally their public address. One public address can serve several local networks, each of which is a
  * separate {@link Site}.
  */
 final class NatMembers {
-    /** The maximum number of members that {@link #near} returns. */
-    static final int NAMED_MAX = 8;
+    /** The maximum number of members that {@link #localPeersOf} returns. */
+    static final int LOCAL_PEERS_MAX = 8;
 
     private final Map<String, Map<NodeId, Site>> byNetwork = new LinkedHashMap<>();
 
-    /** The offset by which {@link #near} rotates a result that has more than {@link #NAMED_MAX} entries. */
+    /** The offset by which {@link #localPeersOf} rotates a result that has more than {@link #LOCAL_PEERS_MAX} entries. */
     private int rotation;
 
     void add(Member member) {
         if (member.isBehindNat() && member.slots() > 0) {
             byNetwork
-                    .computeIfAbsent(member.siteOrNone().network(), key -> new LinkedHashMap<>())
+                    .computeIfAbsent(member.siteOrNone().networkKey(), key -> new LinkedHashMap<>())
                     .put(member.id(), member.siteOrNone());
         }
     }
 
     void remove(Member member) {
         if (member.isBehindNat()) {
-            byNetwork.computeIfPresent(member.siteOrNone().network(), (key, members) -> {
+            byNetwork.computeIfPresent(member.siteOrNone().networkKey(), (key, members) -> {
                 members.remove(member.id());
                 return members.isEmpty() ? null : members;
             });
@@ -42,21 +42,21 @@ final class NatMembers {
 
     /**
      * Returns the first indexed member of each site that shares a network with the given site, skipping the asker
-     * itself. If there are more than {@link #NAMED_MAX} such sites, each call returns a different selection of that
+     * itself. If there are more than {@link #LOCAL_PEERS_MAX} such sites, each call returns a different selection of that
      * size.
      */
-    List<NodeId> near(Site site, NodeId asker) {
+    List<NodeId> localPeersOf(Site site, NodeId asker) {
         Map<Site, NodeId> oldest = new LinkedHashMap<>();
-        byNetwork.getOrDefault(site.network(), Collections.emptyMap()).forEach((member, memberSite) -> {
+        byNetwork.getOrDefault(site.networkKey(), Collections.emptyMap()).forEach((member, memberSite) -> {
             if (!member.name().equals(asker.name())) {
                 oldest.putIfAbsent(memberSite, member);
             }
         });
         List<NodeId> members = new ArrayList<>(oldest.values());
-        if (members.size() > NAMED_MAX) {
-            rotation += NAMED_MAX;
+        if (members.size() > LOCAL_PEERS_MAX) {
+            rotation += LOCAL_PEERS_MAX;
             Collections.rotate(members, rotation);
         }
-        return List.copyOf(members.subList(0, Math.min(NAMED_MAX, members.size())));
+        return List.copyOf(members.subList(0, Math.min(LOCAL_PEERS_MAX, members.size())));
     }
 }

@@ -1,6 +1,6 @@
 package dev.banyan.tree.attach;
 
-import dev.banyan.tree.attach.CandidateTable.Known;
+import dev.banyan.tree.attach.CandidateTable.KnownPeer;
 import dev.banyan.tree.attach.ParentChoice.Choice;
 import dev.banyan.tree.attach.ParentSearch.Goal;
 import dev.banyan.tree.protocol.NodeId;
@@ -42,7 +42,7 @@ final class OutboundChoice {
         this.cost = cost;
     }
 
-    /** Whether {@link #move} last saw a near parent with {@link #IMBALANCE_MIN} more free slots than the current one. Resets the flag. */
+    /** Whether {@link #chooseMove} last saw a near parent with {@link #IMBALANCE_MIN} more free slots than the current one. Resets the flag. */
     boolean takeImbalance() {
         boolean seen = imbalanceSeen;
         imbalanceSeen = false;
@@ -50,7 +50,7 @@ final class OutboundChoice {
     }
 
     /**
-     * Selects a peer to ask for a slot or, if all are full, for its children. If the move is voluntary, {@link #move} decides.
+     * Selects a peer to ask for a slot or, if all are full, for its children. If the move is voluntary, {@link #chooseMove} decides.
      *
      * @param redirected the full members that have already listed their children in this round
      */
@@ -59,7 +59,7 @@ final class OutboundChoice {
         List<Option> open = new ArrayList<>();
         List<NodeId> full = new ArrayList<>();
         for (NodeId node : answered) {
-            Known known = table.get(node);
+            KnownPeer known = table.get(node);
             if (known == null || known.position == null || !isUsable.test(node)) {
                 continue;
             }
@@ -71,16 +71,16 @@ final class OutboundChoice {
             }
         }
         if (goal.urgency() == Urgency.MOVE) {
-            return move(open, answered, place).map(option -> new Choice(option.node()));
+            return chooseMove(open, answered, place).map(option -> new Choice(option.node()));
         }
         if (open.isEmpty()) {
             // The choice is random, so that the next round explores a different part of the tree.
-            return full.isEmpty() || redirected.size() >= AttachSettings.LOOK_LIMIT
+            return full.isEmpty() || redirected.size() >= AttachSettings.LOOK_REDIRECTS_MAX
                     ? Optional.empty()
                     : Optional.of(new Choice(full.get(context.random.nextInt(full.size()))));
         }
         long leastNanos = open.stream().mapToLong(Option::costNanos).min().orElseThrow();
-        return draw(open, leastNanos).map(option -> new Choice(option.node()));
+        return drawWeighted(open, leastNanos).map(option -> new Choice(option.node()));
     }
 
     /**
@@ -89,15 +89,15 @@ final class OutboundChoice {
      * that the two parents end up balanced if all children of the current parent decide at once. If all those children
      * moved, the imbalance would merely be reversed.
      */
-    private Optional<Option> move(List<Option> open, Collection<NodeId> answered, Place place) {
+    private Optional<Option> chooseMove(List<Option> open, Collection<NodeId> answered, Place place) {
         long ownNanos = place.costNanos(cost, 1);
         long leastNanos = Math.min(ownNanos, leastKnownNanos());
-        Optional<Option> drawn = draw(open, leastNanos);
+        Optional<Option> drawn = drawWeighted(open, leastNanos);
         if (!isNear(ownNanos, leastNanos)) {
             return drawn;
         }
         NodeId parent = place.parent();
-        Known known = parent != null && answered.contains(parent) ? table.get(parent) : null;
+        KnownPeer known = parent != null && answered.contains(parent) ? table.get(parent) : null;
         if (drawn.isEmpty() || known == null || known.position == null) {
             return Optional.empty();
         }
@@ -119,7 +119,7 @@ final class OutboundChoice {
      */
     private long leastKnownNanos() {
         long least = Long.MAX_VALUE;
-        for (Known known : table.all()) {
+        for (KnownPeer known : table.all()) {
             Position position = known.position;
             if (position != null
                     && position.attached()
@@ -131,7 +131,7 @@ final class OutboundChoice {
         return least;
     }
 
-    private long costNanos(Known known, Position position) {
+    private long costNanos(KnownPeer known, Position position) {
         return cost.nanos(position, known.rttNanos, 1);
     }
 
@@ -140,7 +140,7 @@ final class OutboundChoice {
     }
 
     /** Selects a random near option, with a probability proportional to its free slots. */
-    private Optional<Option> draw(List<Option> open, long leastNanos) {
+    private Optional<Option> drawWeighted(List<Option> open, long leastNanos) {
         Optional<Option> drawn = Optional.empty();
         long total = 0;
         for (Option option : open) {

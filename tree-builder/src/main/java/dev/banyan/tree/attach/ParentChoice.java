@@ -23,7 +23,7 @@ final class ParentChoice {
      * with a limit of 6, and 2.4 to 4.2 s with 3. With 3, however, orphans choose positions that suffer more from the
      * next failure: with 128 members under churn, a message reaches 92.6 % of its receivers instead of 93.8 %.
      */
-    private static final int EXPLORE_LIMIT = 5;
+    private static final int JOIN_REDIRECTS_MAX = 5;
 
     /**
      * An attach request to send to {@code node}. {@link AttachMessage.AttachRequest} describes the other components.
@@ -45,14 +45,14 @@ final class ParentChoice {
     private final AttachContext context;
     private final CandidateTable table;
     private final ParentCost cost;
-    private final Takeover takeover;
+    private final Displacement displacements;
     private final OutboundChoice outbound;
 
-    ParentChoice(AttachContext context, CandidateTable table, ParentCost cost, Takeover takeover) {
+    ParentChoice(AttachContext context, CandidateTable table, ParentCost cost, Displacement displacements) {
         this.context = context;
         this.table = table;
         this.cost = cost;
-        this.takeover = takeover;
+        this.displacements = displacements;
         this.outbound = new OutboundChoice(context, table, cost);
     }
 
@@ -99,7 +99,7 @@ final class ParentChoice {
 
     /** Whether the peer may be on this node's local network. Unless this node is behind NAT, any peer with a known position is local. */
     private boolean isLocal(NodeId node) {
-        CandidateTable.Known known = table.get(node);
+        CandidateTable.KnownPeer known = table.get(node);
         return known != null && known.position != null && !context.isBehindNatFor(known.position.site());
     }
 
@@ -118,12 +118,12 @@ final class ParentChoice {
             int subtreeSize,
             int freeSlots,
             Place place) {
-        CandidateTable.@Nullable Known open = null;
-        CandidateTable.@Nullable Known full = null;
+        CandidateTable.@Nullable KnownPeer open = null;
+        CandidateTable.@Nullable KnownPeer full = null;
         long openCost = Long.MAX_VALUE;
         long fullCost = Long.MAX_VALUE;
         for (NodeId node : answered) {
-            CandidateTable.Known known = table.get(node);
+            CandidateTable.KnownPeer known = table.get(node);
             if (known == null || known.position == null) {
                 continue;
             }
@@ -138,14 +138,14 @@ final class ParentChoice {
             } else if (verdict == Verdict.FULL
                     && nanos < fullCost
                     && !redirects.containsKey(node)
-                    && !(goal.urgency() == Urgency.MOVE && known.isFruitless(context.now()))
+                    && !(goal.urgency() == Urgency.MOVE && known.wasExplored(context.now()))
                     && isUsable.test(node)) {
                 full = known;
                 fullCost = nanos;
             }
         }
         boolean move = goal.urgency() == Urgency.MOVE;
-        int limit = move ? AttachSettings.LOOK_LIMIT : EXPLORE_LIMIT;
+        int limit = move ? AttachSettings.LOOK_REDIRECTS_MAX : JOIN_REDIRECTS_MAX;
         boolean better =
                 goal.urgency() != Urgency.ORPHAN && !context.starved && fullCost < openCost && redirects.size() < limit;
         boolean explore = full != null && (open == null ? !move || redirects.size() < limit : better);
@@ -154,8 +154,8 @@ final class ParentChoice {
         }
         Optional<Choice> displacement = (goal.urgency() == Urgency.ORPHAN || context.starved) && open != null
                 ? Optional.empty()
-                : takeover.best(
-                        new Takeover.Searcher(goal.urgency(), openCost, subtreeSize, freeSlots, place),
+                : displacements.best(
+                        new Displacement.Searcher(goal.urgency(), openCost, subtreeSize, freeSlots, place),
                         redirects,
                         triedChildren);
         if (displacement.isPresent()) {
@@ -175,7 +175,7 @@ final class ParentChoice {
             Place place) {
         for (Map.Entry<NodeId, List<ChildHint>> redirect : localOnly(redirects).entrySet()) {
             Position position = table.position(redirect.getKey());
-            if (position == null || !position.attached() || !followsFittingRoot(position, place)) {
+            if (position == null || !position.attached() || !hasAcceptableRoot(position, place)) {
                 continue;
             }
             for (ChildHint hint : redirect.getValue()) {
@@ -195,7 +195,7 @@ final class ParentChoice {
      * Selects a child of a full member to ask next, without probing, preferably one with a free slot. Of two random
      * children, the one with the smaller subtree wins, so that nodes which search at the same time spread out.
      */
-    Optional<NodeId> descend(List<ChildHint> children, Predicate<NodeId> isUsable) {
+    Optional<NodeId> chooseChildToAsk(List<ChildHint> children, Predicate<NodeId> isUsable) {
         List<ChildHint> usable = children.stream()
                 .filter(hint -> hint.slots() > 0 && isUsable.test(hint.child()))
                 .toList();
@@ -217,11 +217,11 @@ final class ParentChoice {
      * @return the reason to reject the peer, or {@link Verdict#COSTS_MORE} if it is acceptable and loses only to a
      *     cheaper peer
      */
-    static Verdict verdict(Goal goal, CandidateTable.Known known, long costNanos, Place place) {
+    static Verdict verdict(Goal goal, CandidateTable.KnownPeer known, long costNanos, Place place) {
         Position position = known.position;
         if (position == null || !known.isMeasured() || !position.attached()) {
             return Verdict.NOT_ATTACHED;
-        } else if (!followsFittingRoot(position, place)) {
+        } else if (!hasAcceptableRoot(position, place)) {
             return Verdict.WORSE_ROOT;
         } else if (costNanos >= goal.costBoundNanos()) {
             return Verdict.TOO_LITTLE_GAIN;
@@ -230,7 +230,7 @@ final class ParentChoice {
     }
 
     /** Whether the peer's root is known and this node {@linkplain Place#mayFollow may follow} that root. */
-    static boolean followsFittingRoot(Position position, Place place) {
+    static boolean hasAcceptableRoot(Position position, Place place) {
         return position.root().filter(place::mayFollow).isPresent();
     }
 }

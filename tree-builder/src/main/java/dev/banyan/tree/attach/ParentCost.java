@@ -25,16 +25,16 @@ final class ParentCost {
 
     /** Returns the cost of attaching below {@code parent}, including the penalty if that parent is in another site. */
     long nanos(Position parent, long rttNanos, int subtreeSize) {
-        return nanos(parent.delayNanos(), rttNanos, subtreeSize) + ofSiteNanos(parent.site());
+        return nanos(parent.delayNanos(), rttNanos, subtreeSize) + sitePenaltyNanos(parent.site());
     }
 
     /** Returns the additional cost of a parent in the given site; 0 if the site is unknown. */
-    long ofSiteNanos(Optional<Site> parent) {
+    long sitePenaltyNanos(Optional<Site> parent) {
         return parent.isEmpty() ? 0 : SITE_STEP_NANOS * site.get().distanceTo(parent.get());
     }
 
     /** Returns the additional cost of a link between the two sites; 0 if either is unknown. */
-    static long betweenNanos(Optional<Site> child, Optional<Site> parent) {
+    static long penaltyBetweenNanos(Optional<Site> child, Optional<Site> parent) {
         return child.isEmpty() || parent.isEmpty()
                 ? 0
                 : SITE_STEP_NANOS * child.get().distanceTo(parent.get());

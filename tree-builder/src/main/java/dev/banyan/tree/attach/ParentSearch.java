@@ -34,7 +34,7 @@ final class ParentSearch {
      * larger value, looks spend their redirects on full peers that they have not asked recently, but take longer to
      * notice changes below the skipped peers.
      */
-    private static final double LOOK_REVISIT = 2.0;
+    private static final double EXPLORED_INTERVALS = 2.0;
 
     /**
      * The purpose and limits of a search.
@@ -56,13 +56,14 @@ final class ParentSearch {
             return new Goal(cause, urgency, Long.MAX_VALUE, false, true);
         }
 
-        static Goal better(long costBoundNanos) {
+        static Goal cheaperThan(long costBoundNanos) {
             return new Goal(Cause.CLOSER, Urgency.MOVE, costBoundNanos, false, false);
         }
     }
 
     /** A parent whose link is open. */
-    record Found(NodeId node, String dataAddress, long rttNanos, Position position, Goal goal, PlaceReason reason) {}
+    record NewParent(
+            NodeId node, String dataAddress, long rttNanos, Position position, Goal goal, PlaceReason reason) {}
 
     private enum Phase {
         IDLE,
@@ -76,10 +77,10 @@ final class ParentSearch {
     private static final long BLOCKED_REQUEST_TIMEOUTS = 5;
     /**
      * The number of redirects in one round (0 on a starved node) after which a search tries only one child of each full
-     * peer, because probing all children would visit the whole tree. From the {@link AttachSettings#LOOK_LIMIT}-th such
+     * peer, because probing all children would visit the whole tree. From the {@link AttachSettings#LOOK_REDIRECTS_MAX}-th such
      * redirect on, the search tries no child. Looks, and searches for an outbound or NAT slot, are exempt.
      */
-    private static final int BROAD_REDIRECTS_MAX = 32;
+    private static final int FULL_PROBING_REDIRECTS = 32;
     /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */
     private static final int UNANSWERED_MAX = 4;
 
@@ -89,7 +90,7 @@ final class ParentSearch {
     private final CandidateTable table;
     private final Probes probes;
     private final SearchPeers peers;
-    private final Reasons reasons;
+    private final PlaceReasons reasons;
 
     private Phase phase = Phase.IDLE;
     private @Nullable Goal goal;
@@ -101,7 +102,7 @@ final class ParentSearch {
     private long targetRttNanos;
     private String targetAddress = "";
     /** The reason why the dialled peer was chosen. */
-    private PlaceReason targetReason = Reasons.ADVISED;
+    private PlaceReason targetReason = PlaceReasons.ADVISED;
     /** Whether the attach request is sent in the link handshake. */
     private boolean dialsWithRequest;
     /** Whether the handshake with the attach request has succeeded, so that the response will arrive on the link. */
@@ -111,7 +112,7 @@ final class ParentSearch {
     private final Deque<NodeId> preferred = new ArrayDeque<>();
     private final LinkedHashSet<NodeId> toProbe = new LinkedHashSet<>();
     private final LinkedHashSet<NodeId> answered = new LinkedHashSet<>();
-    private final Requests requests = new Requests();
+    private final SentRequests requests = new SentRequests();
     /**
      * The number of consecutive unanswered probes of each probed node. The first probe of a node sets its count to
      * {@link #UNANSWERED_MAX}, so that the node counts as unresponsive until its first response.
@@ -135,7 +136,7 @@ final class ParentSearch {
         this.table = parts.table;
         this.probes = parts.probes;
         this.peers = new SearchPeers(parts);
-        this.reasons = new Reasons(context.id(), table, parts.cost);
+        this.reasons = new PlaceReasons(context.id(), table, parts.cost);
         this.blocked = new Blocklist(context);
     }
 
@@ -162,7 +163,7 @@ final class ParentSearch {
     }
 
     /** Whether a request in flight displaces the given node, which will then attach below this node. */
-    boolean makesRoomFor(NodeId node) {
+    boolean isDisplacing(NodeId node) {
         return isMoving() && node.equals(displaced);
     }
 
@@ -171,11 +172,11 @@ final class ParentSearch {
     }
 
     /** Whether the node is being dialled, for a reserved slot or with an attach request in the handshake. */
-    boolean hasDialled(NodeId node) {
+    boolean isConnectingTo(NodeId node) {
         return isDialling(node) || isDialledWithRequest(node);
     }
 
-    boolean isAsking(NodeId node) {
+    boolean isRequesting(NodeId node) {
         return phase == Phase.REQUESTED && node.equals(target);
     }
 
@@ -188,7 +189,9 @@ final class ParentSearch {
         begin(
                 newGoal,
                 askFirst,
-                () -> newGoal.urgency() == Urgency.MOVE ? peers.prospects(newGoal.costBoundNanos()) : peers.sources());
+                () -> newGoal.urgency() == Urgency.MOVE
+                        ? peers.peersForLook(newGoal.costBoundNanos())
+                        : peers.peersToProbe());
     }
 
     /** Starts a search that probes the given peers instead of the usual candidates. */
@@ -207,7 +210,7 @@ final class ParentSearch {
         preferred.addAll(askFirst);
         toProbe.addAll(candidates.get());
         phase = Phase.PROBING;
-        decide();
+        nextStep();
     }
 
     /** Ends the search and closes any link that is being dialled. */
@@ -218,18 +221,18 @@ final class ParentSearch {
 
     private void giveUpDial(String reason) {
         if ((phase == Phase.DIALLING || dialsWithRequest) && target != null) {
-            context.add(new Effect.CloseLink(target, reason));
-            renewAttachNumber();
+            context.addEffect(new Effect.CloseLink(target, reason));
+            skipAttachNumber();
         }
     }
 
     /**
-     * Advances the attach number after a failed or abandoned dial; see {@link Place#renew}. The unanswered requests are
+     * Advances the attach number after a failed or abandoned dial; see {@link Place#advanceAttachNumber}. The unanswered requests are
      * forgotten, because a late acceptance would register this node under the old number.
      */
-    private void renewAttachNumber() {
-        place.renew();
-        requests.forget();
+    private void skipAttachNumber() {
+        place.advanceAttachNumber();
+        requests.forgetAll();
     }
 
     private void forgetTarget() {
@@ -252,7 +255,7 @@ final class ParentSearch {
         unansweredProbes.clear();
         undialable.clear();
         parts.lastResort.roundEnded();
-        requests.forget();
+        requests.forgetAll();
         blocked.dropExpired();
         probes.clear();
     }
@@ -263,7 +266,7 @@ final class ParentSearch {
     }
 
     /** Whether the node was probed in this search. */
-    boolean hasAsked(NodeId node) {
+    boolean hasProbed(NodeId node) {
         return unansweredProbes.containsKey(node);
     }
 
@@ -271,23 +274,23 @@ final class ParentSearch {
     void onLocalPeers(List<NodeId> local) {
         if (goal != null) {
             local.stream()
-                    .limit(NatMembers.NAMED_MAX)
-                    .filter(peer -> !hasAsked(peer))
+                    .limit(NatMembers.LOCAL_PEERS_MAX)
+                    .filter(peer -> !hasProbed(peer))
                     .forEach(toProbe::add);
         }
     }
 
-    void onProbed(NodeId node) {
+    void onProbeAnswered(NodeId node) {
         answered.add(node);
         unansweredProbes.put(node, 0);
         Goal g = goal;
-        CandidateTable.Known known = table.get(node);
+        CandidateTable.KnownPeer known = table.get(node);
         if (g == null || known == null) {
             return;
         }
         Position position = known.position;
         if (g.urgency() == Urgency.ORPHAN && position != null && position.accepts(Urgency.ORPHAN)) {
-            probes.hurry(context.settings.probeTimeout().toNanos() / 4);
+            probes.limitWait(context.settings.probeTimeout().toNanos() / 4);
         }
         boolean probesDone = phase == Phase.PROBING && !probes.isWaiting();
         boolean lateFreeSlot = phase == Phase.WAITING && position != null && position.accepts(g.urgency());
@@ -301,13 +304,13 @@ final class ParentSearch {
      *
      * @return the parent if the request was sent in the link handshake, so that the link is already open
      */
-    Optional<Found> onAccepted(NodeId from, AttachMessage.AttachAccepted accepted) {
+    Optional<NewParent> onAccepted(NodeId from, AttachMessage.AttachAccepted accepted) {
         // A late acceptance is still valid, unless another parent is already being dialled, or the sender has become a
         // descendant of this node or is about to become one.
         Goal wanted = goal;
         boolean comesOnLink = answerFollows && from.equals(target);
         boolean dials = phase == Phase.DIALLING || (dialsWithRequest && !comesOnLink);
-        Requests.Request request = requests.answered(from, accepted.sequence());
+        SentRequests.Request request = requests.find(from, accepted.sequence());
         if (wanted == null || dials || peers.isExcluded(from) || request == null) {
             context.send(from, new AttachMessage.AttachCancelled(accepted.reservation()));
             if (isAnswer(from, accepted.sequence())) {
@@ -316,9 +319,9 @@ final class ParentSearch {
             }
             return Optional.empty();
         }
-        heard(request, accepted.position());
+        recordPosition(request, accepted.position());
         if (comesOnLink) {
-            Found found = new Found(
+            NewParent found = new NewParent(
                     from,
                     accepted.dataAddress(),
                     request.rttNanos(context.now()),
@@ -337,37 +340,37 @@ final class ParentSearch {
         deadlineNanos = context.now()
                 + context.extendedNanos(AttachSettings.RESERVATION_TIME)
                 + context.settings.requestTimeout().toNanos();
-        context.add(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
+        context.addEffect(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
         return Optional.empty();
     }
 
     void onRedirected(NodeId from, AttachMessage.AttachRedirected redirected) {
-        Requests.Request request = requests.answered(from, redirected.sequence());
+        SentRequests.Request request = requests.find(from, redirected.sequence());
         if (goal == null || request == null) {
             return;
         }
-        heard(request, redirected.position());
+        recordPosition(request, redirected.position());
         answered.add(from);
         List<ChildHint> hints = redirected.children().stream()
                 .limit(AttachSettings.CANDIDATE_LIMIT)
                 .toList();
         redirects.put(from, hints);
         if (goal.urgency() == Urgency.MOVE) {
-            table.fruitless(from, (long) (LOOK_REVISIT * parts.improvement.intervalNanos()));
+            table.markExplored(from, (long) (EXPLORED_INTERVALS * parts.improvement.intervalNanos()));
         }
-        int descended = redirects.size() - (context.starved ? 0 : BROAD_REDIRECTS_MAX);
+        int descended = redirects.size() - (context.starved ? 0 : FULL_PROBING_REDIRECTS);
         boolean descends = descended > 0
                 && context.id().isDialable()
                 && !context.isBehindNatFor(redirected.position().site())
                 && goal.urgency() != Urgency.MOVE;
-        if (descends && !goal.onlyAdvised() && descended < AttachSettings.LOOK_LIMIT) {
-            parts.choice.descend(hints, this::isUsable).ifPresent(preferred::add);
+        if (descends && !goal.onlyAdvised() && descended < AttachSettings.LOOK_REDIRECTS_MAX) {
+            parts.choice.chooseChildToAsk(hints, this::isUsable).ifPresent(preferred::add);
         }
         for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
             if (hint.child().equals(context.id()) || !isPromising(goal, from, hint)) {
                 continue;
             }
-            table.hinted(redirected.position(), hint);
+            table.recordHint(redirected.position(), hint);
             if (!answered.contains(hint.child())) {
                 toProbe.add(hint.child());
             }
@@ -384,8 +387,8 @@ final class ParentSearch {
     }
 
     /** Whether the refusal means that the handover of an unresponsive child's slot has timed out. */
-    boolean isLapsedHandover(NodeId from, AttachMessage.AttachRefused refused) {
-        Requests.Request request = requests.answered(from, refused.sequence());
+    boolean isHandoverTimeout(NodeId from, AttachMessage.AttachRefused refused) {
+        SentRequests.Request request = requests.find(from, refused.sequence());
         return request != null
                 && isAnswer(from, refused.sequence())
                 && displaced != null
@@ -397,8 +400,8 @@ final class ParentSearch {
         if (!isAnswer(from, refused.sequence())) {
             return;
         }
-        table.heard(from, refused.position());
-        table.fruitless(from, 0);
+        table.recordPosition(from, refused.position());
+        table.markExplored(from, 0);
         boolean isTemporary = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
                 || refused.refusal() == AttachMessage.Refusal.MOVING;
         long block = isTemporary ? RETRY_DELAY.toNanos() : blockNanos();
@@ -410,33 +413,33 @@ final class ParentSearch {
      * Records a peer's position. An unmeasured peer gets the response time as its round-trip time, because a time of 0
      * would make it seem the nearest.
      */
-    private void heard(Requests.Request request, Position position) {
+    private void recordPosition(SentRequests.Request request, Position position) {
         if (table.isMeasured(request.node())) {
-            table.heard(request.node(), position);
+            table.recordPosition(request.node(), position);
         } else {
-            table.answered(request.node(), request.rttNanos(context.now()), position);
+            table.recordResponse(request.node(), request.rttNanos(context.now()), position);
         }
     }
 
     /** Whether the message responds to the request that the search is currently waiting for. */
     private boolean isAnswer(NodeId from, long answeredSequence) {
-        return isAsking(from) && requests.isLast(answeredSequence);
+        return isRequesting(from) && requests.isLast(answeredSequence);
     }
 
     /** Completes the search when the dialled link has opened. Returns empty if the search no longer needs that link. */
-    Optional<Found> onLinkOpened(NodeId peer) {
+    Optional<NewParent> onLinkOpened(NodeId peer) {
         Goal g = goal;
         Position position = targetPosition;
         if (!isDialling(peer) || g == null || position == null) {
             return Optional.empty();
         }
-        Found found = new Found(peer, targetAddress, targetRttNanos, position, g, targetReason);
+        NewParent found = new NewParent(peer, targetAddress, targetRttNanos, position, g, targetReason);
         reset();
         return Optional.of(found);
     }
 
     /** Handles an opened link. Returns whether its handshake carried an attach request, so that a response follows. */
-    boolean onAnswerFollows(NodeId peer) {
+    boolean tryAwaitAnswerOnLink(NodeId peer) {
         answerFollows |= isDialledWithRequest(peer);
         return isDialledWithRequest(peer);
     }
@@ -448,14 +451,14 @@ final class ParentSearch {
     void onLinkClosed(NodeId peer) {
         Goal g = goal;
         if (g != null && isDialledWithRequest(peer)) {
-            renewAttachNumber();
+            skipAttachNumber();
             if (parts.reconnect.isTarget(peer)) {
                 // Do not ask the former parent again, so that the targets of the failover plan are asked without delay.
                 resume();
                 return;
             }
             forgetTarget();
-            request(g, new ParentChoice.Choice(peer), Reasons.ADVISED, Optional.empty());
+            request(g, new ParentChoice.Choice(peer), PlaceReasons.ADVISED, Optional.empty());
         }
     }
 
@@ -469,7 +472,7 @@ final class ParentSearch {
         preferred.remove(peer);
         if (isMoving() && peer.equals(target)) {
             if (phase == Phase.DIALLING || dialsWithRequest) {
-                renewAttachNumber();
+                skipAttachNumber();
             }
             resume();
         }
@@ -491,12 +494,12 @@ final class ParentSearch {
         }
         if (phase == Phase.PROBING) {
             if (!probes.isWaiting()) {
-                decide();
+                nextStep();
             }
         } else if (context.now() >= deadlineNanos) {
             NodeId late = target;
             if (phase == Phase.WAITING) {
-                toProbe.addAll(peers.sources());
+                toProbe.addAll(peers.peersToProbe());
             } else if (late != null) {
                 giveUpDial("the connection attempt timed out");
                 blockAsPossiblyDead(late);
@@ -516,10 +519,10 @@ final class ParentSearch {
     private void resume() {
         forgetTarget();
         phase = Phase.PROBING;
-        decide();
+        nextStep();
     }
 
-    private void decide() {
+    private void nextStep() {
         Goal g = goal;
         if (g == null) {
             return;
@@ -530,7 +533,7 @@ final class ParentSearch {
             request(
                     g,
                     new ParentChoice.Choice(first),
-                    Reasons.ADVISED,
+                    PlaceReasons.ADVISED,
                     g.urgency() == Urgency.ORPHAN ? plannedAddress(first) : Optional.empty());
             return;
         }
@@ -559,7 +562,7 @@ final class ParentSearch {
             best = parts.choice.displaceSilentLeaf(redirects, triedChildren, this::isSilent, place);
         }
         if (best.isPresent()) {
-            PlaceReason reason = reasons.of(
+            PlaceReason reason = reasons.explain(
                     g, best.get(), answered, this::isUsable, peers::isExcluded, parts.roster.sizeWithSelf(), place);
             request(g, best.get(), reason, Optional.empty());
         } else {
@@ -588,13 +591,13 @@ final class ParentSearch {
 
     /**
      * Whether to skip a peer in a search for a higher-ranked root's tree, because the peer has reported no such root
-     * in this round. Always false on a root, where {@link ParentChoice#followsFittingRoot} compares the ranks.
+     * in this round. Always false on a root, where {@link ParentChoice#hasAcceptableRoot} compares the ranks.
      */
     private boolean isInOwnTree(NodeId node) {
         if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {
             return false;
         }
-        CandidateTable.Known known = table.get(node);
+        CandidateTable.KnownPeer known = table.get(node);
         Member own = place.root();
         return known != null
                 && known.position != null
@@ -622,7 +625,7 @@ final class ParentSearch {
 
     private void sendProbes() {
         Iterator<NodeId> nodes = toProbe.iterator();
-        int free = AttachSettings.PROBE_WIDTH - probes.awaited();
+        int free = AttachSettings.PARALLEL_PROBES_MAX - probes.awaited();
         while (nodes.hasNext() && free > 0) {
             NodeId node = nodes.next();
             nodes.remove();
@@ -644,7 +647,7 @@ final class ParentSearch {
         NodeId node = wanted.node();
         Optional<NodeId> displaces = wanted.displaces();
         displaces.ifPresent(triedChildren::add);
-        CandidateTable.Known known = table.get(node);
+        CandidateTable.KnownPeer known = table.get(node);
         long rtt = known == null ? 0 : known.rttNanos;
         target = node;
         displaced = displaces.orElse(null);
@@ -669,7 +672,7 @@ final class ParentSearch {
                 wanted.lastResort() ? Optional.of(true) : Optional.empty());
         dialsWithRequest = dataAddress.isPresent();
         if (dataAddress.isPresent()) {
-            context.add(new Effect.OpenLink(node, dataAddress.get(), 0, Optional.of(request)));
+            context.addEffect(new Effect.OpenLink(node, dataAddress.get(), 0, Optional.of(request)));
         } else {
             context.send(node, request);
         }
@@ -691,7 +694,7 @@ final class ParentSearch {
         triedChildren.clear();
         parts.lastResort.roundEnded();
         answered.clear();
-        parts.reachability.searchExhausted(fullMembers);
-        parts.claims.foundTreeIfOldest();
+        parts.reachability.searchRoundFailed(fullMembers);
+        parts.claims.startTreeIfOldest();
     }
 }

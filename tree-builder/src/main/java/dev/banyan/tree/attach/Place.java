@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Place {
     /** Extends the heartbeat timeout of a node that is short of CPU time, to about the time after which it suspects a silent link. */
-    private static final int STARVED_TIMEOUTS = 12;
+    private static final int STARVED_TIMEOUT_FACTOR = 12;
 
     private final AttachContext context;
     private @Nullable NodeId parent;
@@ -25,7 +25,7 @@ final class Place {
     private long parentRttNanos;
     private long attachNumber;
     /** Whether the attach number has changed and has not been reported to the parent yet. */
-    private boolean renewed;
+    private boolean attachNumberUnreported;
 
     private @Nullable Member root;
     private @Nullable Member successor;
@@ -47,7 +47,7 @@ final class Place {
 
     private boolean timedOut;
 
-    /** Whether {@link #stalled} has already restarted the wait for the next heartbeat. */
+    /** Whether {@link #recordStall} has already restarted the wait for the next heartbeat. */
     private boolean stallHandled;
 
     /** The interval between heartbeats while the tree is idle; 0 at the full rate. */
@@ -157,7 +157,9 @@ final class Place {
 
     /** Returns the cost of keeping the current parent; 0 at the root. */
     long costNanos(ParentCost cost, int subtreeSize) {
-        return isRoot() ? 0 : cost.nanos(parentDelayNanos, parentRttNanos, subtreeSize) + cost.ofSiteNanos(parentSite);
+        return isRoot()
+                ? 0
+                : cost.nanos(parentDelayNanos, parentRttNanos, subtreeSize) + cost.sitePenaltyNanos(parentSite);
     }
 
     boolean isAttached() {
@@ -166,7 +168,7 @@ final class Place {
 
     /** Returns the age that the last heartbeat may reach while this node still counts as attached. */
     long beaconTimeoutNanos() {
-        int factor = context.starved ? STARVED_TIMEOUTS : falseAlarms.factor();
+        int factor = context.starved ? STARVED_TIMEOUT_FACTOR : falseAlarms.factor();
         return factor * context.settings.beaconTimeout().toNanos() + slackNanos();
     }
 
@@ -201,7 +203,7 @@ final class Place {
     }
 
     /** Sets the heartbeat interval of an idle tree; 0 restores the full rate. */
-    void pace(long intervalNanos) {
+    void setIdleInterval(long intervalNanos) {
         formerSlackNanos = slackNanos();
         pacedAtNanos = context.now();
         idleIntervalNanos = intervalNanos;
@@ -211,7 +213,7 @@ final class Place {
      * Restarts the wait for the next heartbeat after this node ran much later than scheduled, because a heartbeat may be
      * waiting unread. The stall counts as a false alarm. Applies at most once per heartbeat.
      */
-    void stalled() {
+    void recordStall() {
         if (parent != null && !stallHandled) {
             stallHandled = true;
             timeoutRestartedAtNanos = context.now();
@@ -220,12 +222,12 @@ final class Place {
     }
 
     /** Records a heartbeat timeout. It counts as a false alarm if another heartbeat of the same root arrives. */
-    void beaconLost() {
+    void recordBeaconTimeout() {
         timedOut = true;
     }
 
     void tick() {
-        falseAlarms.forget(context.now());
+        falseAlarms.resetIfQuiet(context.now());
     }
 
     /**
@@ -260,7 +262,7 @@ final class Place {
     }
 
     void becomeRoot() {
-        leaveStream();
+        unfollowHeartbeats();
         root = context.self;
         successor = null;
         parent = null;
@@ -272,7 +274,7 @@ final class Place {
     }
 
     /** Updates {@link #root} after this node, which is the root, has changed its own {@link Member} description. */
-    void rootChanged() {
+    void refreshSelfAsRoot() {
         root = context.self;
     }
 
@@ -281,8 +283,8 @@ final class Place {
      * that link. A new parent alone does not make this node attached. Otherwise, the members of a tree without a root
      * could stay attached indefinitely by changing parents.
      */
-    void follow(NodeId newParent, String dataAddress, long rttNanos, Position position) {
-        leaveStream();
+    void setParent(NodeId newParent, String dataAddress, long rttNanos, Position position) {
+        unfollowHeartbeats();
         parent = newParent;
         parentAddress = dataAddress;
         parentLeaving = false;
@@ -296,17 +298,17 @@ final class Place {
         }
         pathToParent = List.of(newParent);
         attachNumber++;
-        renewed = false;
+        attachNumberUnreported = false;
         timeoutRestartedAtNanos = context.now();
     }
 
     /** Sets the root. Each root numbers its own heartbeats, so a change of root discards the last heartbeat. */
     private void followRoot(Member newRoot) {
         if (root == null || !root.id().equals(newRoot.id())) {
-            leaveStream();
+            unfollowHeartbeats();
             beaconNumber = -1;
             beaconAtNanos = context.now()
-                    - STARVED_TIMEOUTS * context.settings.beaconTimeout().toNanos()
+                    - STARVED_TIMEOUT_FACTOR * context.settings.beaconTimeout().toNanos()
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
             timedOut = false;
@@ -317,7 +319,7 @@ final class Place {
     }
 
     void loseParent() {
-        leaveStream();
+        unfollowHeartbeats();
         parent = null;
         parentLeaving = false;
     }
@@ -331,16 +333,16 @@ final class Place {
         return parentLeaving;
     }
 
-    void parentRtt(long rttNanos) {
+    void setParentRtt(long rttNanos) {
         parentRttNanos = rttNanos;
     }
 
     /** Records a heartbeat. Returns false if it is stale or invalid. */
-    boolean beacon(AttachMessage.RootHeartbeat beacon) {
+    boolean recordBeacon(AttachMessage.RootHeartbeat beacon) {
         if (beacon.number() <= beaconNumber() || beacon.delayNanos() < 0 || beacon.heldNanos() < 0) {
             return false;
         }
-        leaveStream();
+        unfollowHeartbeats();
         beaconNumber = beacon.number();
         parentDelayNanos = beacon.delayNanos();
         beaconAtNanos = context.now() - beacon.heldNanos();
@@ -357,7 +359,7 @@ final class Place {
      * its latest heartbeat is not newer than this node's. Returns whether the stream or the delay from the root to the
      * parent has changed.
      */
-    boolean hear(RootHeartbeatStream newStream, long newParentDelayNanos) {
+    boolean followHeartbeats(RootHeartbeatStream newStream, long newParentDelayNanos) {
         if (stream != newStream && newStream.number() <= beaconNumber()) {
             return false;
         }
@@ -368,7 +370,7 @@ final class Place {
     }
 
     /** Stops reading from the stream, and keeps its last heartbeat as if it had been received directly. */
-    void leaveStream() {
+    void unfollowHeartbeats() {
         if (stream != null) {
             beaconNumber = stream.number();
             beaconAtNanos = stream.atNanos();
@@ -381,7 +383,7 @@ final class Place {
         return stream;
     }
 
-    void ancestorPath(AttachMessage.AncestorPath ancestorPath) {
+    void setAncestorPath(AttachMessage.AncestorPath ancestorPath) {
         followRoot(ancestorPath.root());
         successor = ancestorPath.successor().orElse(null);
         pathToParent = ancestorPath.path();
@@ -392,7 +394,7 @@ final class Place {
     }
 
     /** Records that an ancestor has announced a search for a parent, which has lasted {@code searchingNanos} so far. */
-    void adrift(long searchingNanos) {
+    void recordAncestorSearch(long searchingNanos) {
         adriftAtNanos = context.now();
         ancestorSearchingNanos = searchingNanos;
     }
@@ -410,17 +412,17 @@ final class Place {
      * parent's record, which has the number n. This node therefore continues with n + 2, and must report that number to
      * its parent. A node without a parent advances to n + 1, so that its next parent gets n + 2.
      */
-    void renew() {
+    void advanceAttachNumber() {
         attachNumber += parent == null ? 1 : 2;
-        renewed = parent != null;
+        attachNumberUnreported = parent != null;
     }
 
-    boolean isRenewed() {
-        return renewed;
+    boolean mustReportAttachNumber() {
+        return attachNumberUnreported;
     }
 
-    void renewalReported() {
-        renewed = false;
+    void attachNumberReported() {
+        attachNumberUnreported = false;
     }
 
     /** Returns the attach number for the next parent. */

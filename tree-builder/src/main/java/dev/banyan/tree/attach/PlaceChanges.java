@@ -1,8 +1,8 @@
 package dev.banyan.tree.attach;
 
 import dev.banyan.tree.attach.Children.Child;
-import dev.banyan.tree.attach.ParentSearch.Found;
 import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.attach.ParentSearch.NewParent;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
@@ -22,7 +22,7 @@ final class PlaceChanges {
     private final Place place;
     private long orphanedAtNanos;
     private @Nullable NodeId lostParent;
-    private boolean lostIsGone;
+    private boolean lostParentIsDead;
     private long nextAdriftNanos;
     private long nextForwardNanos = Long.MIN_VALUE;
 
@@ -40,11 +40,11 @@ final class PlaceChanges {
 
     void tick() {
         place.tick();
-        watchBeacon();
+        checkBeaconTimeout();
         announceSearch();
     }
 
-    private void watchBeacon() {
+    private void checkBeaconTimeout() {
         NodeId parent = place.parent();
         // A leaving node does not search, so it would report the same heartbeat timeout on every tick.
         if (parent == null || !place.isBeaconLost() || parts.search.isPersistent() || parts.departure.isLeaving()) {
@@ -56,7 +56,7 @@ final class PlaceChanges {
         }
         String detail = "no root heartbeat for "
                 + Duration.ofNanos(place.beaconTimeoutNanos()).toMillis() + " ms";
-        place.beaconLost();
+        place.recordBeaconTimeout();
         orphaned(parent, Cause.BEACON_LOST, detail, false);
     }
 
@@ -71,7 +71,8 @@ final class PlaceChanges {
             // While redialling the parent, name this node as lost. If the parent is the root, naming the root would
             // make a successor in this subtree take over.
             NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
-            parts.rootDuty.passOn(new AttachMessage.Adrift(named, lostIsGone, parts.search.searchingNanos()));
+            parts.rootDuty.sendToChildren(
+                    new AttachMessage.Adrift(named, lostParentIsDead, parts.search.searchingNanos()));
         }
     }
 
@@ -84,7 +85,7 @@ final class PlaceChanges {
     void forwardAdrift(AttachMessage.Adrift message, boolean rootLost) {
         if (rootLost || (!mustAnnounceSearch() && context.now() >= nextForwardNanos)) {
             nextForwardNanos = context.now() + context.settings.beaconInterval().toNanos() / 2;
-            parts.rootDuty.passOn(message);
+            parts.rootDuty.sendToChildren(message);
         }
     }
 
@@ -94,14 +95,14 @@ final class PlaceChanges {
      */
     void orphaned(NodeId parent, Cause cause, String detail, boolean gone) {
         nextAdriftNanos = context.now();
-        lostIsGone = gone;
+        lostParentIsDead = gone;
         if (parent.equals(lostParent) && parts.search.isPersistent()) {
             // The loss is already known, for example if a silent link now closes. The running search continues.
             return;
         }
         orphanedAtNanos = context.now();
         lostParent = parent;
-        context.tell(new TreeEvent.Orphaned(parent, cause, detail));
+        context.publish(new TreeEvent.Orphaned(parent, cause, detail));
         if (!parts.departure.isLeaving()) {
             List<NodeId> targets = new ArrayList<>(parts.failover.targets());
             if (parts.reconnect.isTarget(parent)) {
@@ -127,13 +128,13 @@ final class PlaceChanges {
      * TreeEvent.Orphaned} event announced the loss of the parent, a {@link TreeEvent.ParentChanged} event announces the
      * recovery.
      */
-    void recovered(String reason) {
+    void parentRecovered(String reason) {
         Optional<Cause> cause = parts.search.goal().map(Goal::cause);
         parts.search.cancel(reason);
-        parts.claims.withdraw();
+        parts.claims.cancelDecision();
         NodeId parent = place.parent();
         if (lostParent != null && parent != null && cause.isPresent()) {
-            tellParentChanged(parent, Optional.of(parent), cause.get(), place.parentRttNanos(), Optional.empty());
+            publishParentChanged(parent, Optional.of(parent), cause.get(), place.parentRttNanos(), Optional.empty());
         }
         lostParent = null;
         if (place.isParentLeaving()) {
@@ -141,19 +142,19 @@ final class PlaceChanges {
         }
     }
 
-    void attachedTo(Found found) {
+    void attachedTo(NewParent found) {
         long costNanos = parts.cost.nanos(found.position(), found.rttNanos(), parts.roster.sizeWithSelf());
         Optional<NodeId> oldRoot = Optional.ofNullable(place.root()).map(Member::id);
         NodeId old = leaveParent("moved to " + found.node());
-        place.follow(found.node(), found.dataAddress(), found.rttNanos(), found.position());
+        place.setParent(found.node(), found.dataAddress(), found.rttNanos(), found.position());
         parts.rootDuty.stop();
         parts.idle.placeChanged(isOptimisation(found.goal().cause()));
         parts.reports.reportAll();
         parts.linkSurvey.parentChanged();
         parts.improvement.resetInterval();
         parts.lastResort.attached();
-        parts.reachability.treesMerged();
-        tellParentChanged(
+        parts.reachability.attachedToParent();
+        publishParentChanged(
                 old,
                 Optional.of(found.node()),
                 found.goal().cause(),
@@ -161,7 +162,7 @@ final class PlaceChanges {
                 Optional.of(found.reason().withCost(costNanos)));
         Optional<NodeId> newRoot = Optional.ofNullable(place.root()).map(Member::id);
         if (!newRoot.equals(oldRoot)) {
-            newRoot.ifPresent(r -> context.tell(new TreeEvent.RootChanged(r)));
+            newRoot.ifPresent(r -> context.publish(new TreeEvent.RootChanged(r)));
         }
         parts.failover.refresh();
     }
@@ -178,31 +179,31 @@ final class PlaceChanges {
     void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
         parts.search.cancel("this node is now the root");
         NodeId old = leaveParent("this node is now the root");
-        parts.claims.withdraw();
+        parts.claims.cancelDecision();
         Member oldRoot = place.root();
         place.becomeRoot();
-        parts.roster.dropNews();
-        tellParentChanged(old, Optional.empty(), cause, 0, Optional.of(new PlaceReason(basis, other)));
-        context.tell(new TreeEvent.RootChanged(context.id()));
+        parts.roster.dropRecordsToReport();
+        publishParentChanged(old, Optional.empty(), cause, 0, Optional.of(new PlaceReason(basis, other)));
+        context.publish(new TreeEvent.RootChanged(context.id()));
         parts.rootDuty.passOnAncestorPath();
         parts.rootDuty.start();
         parts.idle.placeChanged(false);
         if (oldRoot != null && !oldRoot.id().equals(context.id())) {
-            parts.rootDuty.probeRoot(oldRoot.id());
+            parts.rootDuty.askForRoot(oldRoot.id());
         }
         parts.failover.refresh();
     }
 
     /** Handles a change of this node's rank, fan-out, site or connectivity. */
-    void selfChanged(String reason) {
+    void ownDescriptionChanged(String reason) {
         // An attach request in flight carries the old description. A persistent search is restarted below.
         Optional<Goal> needed = parts.search.goal().filter(Goal::persistent);
         parts.search.cancel(reason);
         if (place.isRoot()) {
-            place.rootChanged();
+            place.refreshSelfAsRoot();
             parts.rootDuty.passOnAncestorPath();
         } else {
-            place.renew();
+            place.advanceAttachNumber();
         }
         needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
     }
@@ -211,23 +212,23 @@ final class PlaceChanges {
         NodeId old = place.parent();
         if (old != null) {
             context.sendOnLink(old, new AttachMessage.Detached(false));
-            context.add(new Effect.CloseLink(old, reason));
+            context.addEffect(new Effect.CloseLink(old, reason));
         }
         return old;
     }
 
-    private void tellParentChanged(
+    private void publishParentChanged(
             @Nullable NodeId old, Optional<NodeId> to, Cause cause, long rttNanos, Optional<PlaceReason> reason) {
         NodeId before = old != null ? old : lostParent;
         long detached = old == null && lostParent != null ? context.now() - orphanedAtNanos : 0;
         lostParent = null;
-        context.tell(new TreeEvent.ParentChanged(
+        context.publish(new TreeEvent.ParentChanged(
                 Optional.ofNullable(before), to, cause, rttNanos, place.delayNanos(), detached, reason));
     }
 
     /** Removes a child and closes its link. If the child is alive, it searches for another parent. */
-    void giveUp(NodeId child, String reason) {
-        context.add(new Effect.CloseLink(child, reason));
+    void dropChild(NodeId child, String reason) {
+        context.addEffect(new Effect.CloseLink(child, reason));
         childGone(child, reason, false, false);
     }
 
@@ -237,7 +238,7 @@ final class PlaceChanges {
         if (removed == null) {
             return;
         }
-        context.tell(new TreeEvent.ChildDetached(child, reason));
+        context.publish(new TreeEvent.ChildDetached(child, reason));
         parts.roster.apply(
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
         if (gone || removed.silent) {
@@ -246,7 +247,7 @@ final class PlaceChanges {
         }
         parts.rootDuty.pollSoon();
         parts.handover.childGone(child);
-        parts.linkSurvey.changed();
+        parts.linkSurvey.markStale();
         parts.failover.refresh();
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class Probes {
     private record Probe(NodeId node, long sentNanos) {}
 
-    private static final int UNANSWERED_PER_WIDTH = 4;
+    private static final int REMEMBERED_BATCHES = 4;
 
     private final AttachContext context;
     private final CandidateTable table;
@@ -38,7 +38,7 @@ final class Probes {
         }
         unanswered.put(++sequence, new Probe(node, context.now()));
         awaited.add(sequence);
-        if (unanswered.size() > UNANSWERED_PER_WIDTH * AttachSettings.PROBE_WIDTH) {
+        if (unanswered.size() > REMEMBERED_BATCHES * AttachSettings.PARALLEL_PROBES_MAX) {
             unanswered.remove(unanswered.keySet().iterator().next());
         }
         deadlineNanos = Math.max(deadlineNanos, context.now() + context.extendedNanos(context.settings.probeTimeout()));
@@ -52,7 +52,7 @@ final class Probes {
      * Restarts the timing of the unanswered probes to a peer. These probes had to wait for a connection to open, and
      * have only now been sent. Peers are matched by name, so a restart of the peer makes no difference.
      */
-    void sent(long nowNanos, NodeId peer) {
+    void restartTiming(long nowNanos, NodeId peer) {
         unanswered.replaceAll(
                 (number, probe) -> probe.node().name().equals(peer.name()) ? new Probe(probe.node(), nowNanos) : probe);
     }
@@ -68,7 +68,7 @@ final class Probes {
     }
 
     /** Limits the remaining wait, because this node is an orphan and a probed peer has room for it. */
-    void hurry(long nanos) {
+    void limitWait(long nanos) {
         deadlineNanos = Math.min(deadlineNanos, context.now() + nanos);
     }
 
@@ -80,7 +80,7 @@ final class Probes {
     Optional<NodeId> onReply(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = unanswered.get(reply.sequence());
         if (probe == null || !probe.node().equals(from)) {
-            table.heard(from, reply.position());
+            table.recordPosition(from, reply.position());
             return Optional.empty();
         }
         unanswered.remove(reply.sequence());
@@ -92,8 +92,8 @@ final class Probes {
                 > context.settings.probeTimeout().toNanos() + context.extendedNanos(context.settings.probeTimeout())) {
             context.overload.add(context.now());
         }
-        vivaldi.measured(from, reply.position().coordinate(), rttNanos);
-        table.answered(from, rttNanos, reply.position());
+        vivaldi.update(from, reply.position().coordinate(), rttNanos);
+        table.recordResponse(from, rttNanos, reply.position());
         return Optional.of(from);
     }
 

@@ -51,7 +51,7 @@ final class Reachability {
     private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
     /** Replaces {@link #STALLED_AFTER} for a redirected node that accepts no connections. It has found only full members, so waiting would not help. */
-    private static final Duration SLOTLESS_AFTER = Duration.ofSeconds(10);
+    private static final Duration STALLED_IF_FULL_AFTER = Duration.ofSeconds(10);
 
     private final AttachParts parts;
     private final AttachContext context;
@@ -81,14 +81,14 @@ final class Reachability {
     }
 
     /** Records that a displaced child has not dialled this node in time. Ignored under overload. */
-    void handoverLapsed() {
+    void handoverTimedOut() {
         if (!context.starved && context.overload.factor() == 1) {
-            reservationsLapsed(1);
+            reservationsExpired(1);
         }
     }
 
     /** Records that {@code count} members were granted a slot and have not connected in time. */
-    void reservationsLapsed(int count) {
+    void reservationsExpired(int count) {
         if (count == 0
                 || !context.id().isEdge()
                 || context.self.isBehindNat()
@@ -103,10 +103,10 @@ final class Reachability {
     }
 
     private void stepDown() {
-        context.self = context.self.ranked(STEPPED_DOWN_PREFERENCE, 0);
+        context.self = context.self.withPreferenceAndSlots(STEPPED_DOWN_PREFERENCE, 0);
         parts.children.cancelReservations();
-        context.tell(new TreeEvent.FoundUnreachable(context.id()));
-        parts.changes.selfChanged("this node cannot be reached");
+        context.publish(new TreeEvent.FoundUnreachable(context.id()));
+        parts.changes.ownDescriptionChanged("this node cannot be reached");
     }
 
     /**
@@ -117,10 +117,10 @@ final class Reachability {
     void natTested(String publicAddress) {
         Connectivity before = context.self.connectivityOrDirect();
         if (!before.publicAddress().equals(publicAddress)) {
-            context.self = context.self.with(new Connectivity(publicAddress, before.metered()));
+            context.self = context.self.withConnectivity(new Connectivity(publicAddress, before.metered()));
             updateRank();
             parts.sites.natChanged();
-            parts.changes.selfChanged("the public address of this node has changed");
+            parts.changes.ownDescriptionChanged("the public address of this node has changed");
         }
     }
 
@@ -135,7 +135,7 @@ final class Reachability {
         if (demoted || !context.id().isEdge() || context.self.isBehindNat()) {
             return;
         }
-        parts.rootDuty.pollNext(informant);
+        parts.rootDuty.addToNextPoll(informant);
         long apartNanos = context.now() - outsiderKnownSinceNanos;
         if (outsider == null || parts.roster.contains(outsider) || apartNanos > FORGET_OUTSIDER_AFTER.toNanos()) {
             outsider = member;
@@ -143,34 +143,35 @@ final class Reachability {
         } else if (member.equals(outsider) && apartNanos >= context.extendedNanos(MERGE_TIMEOUT)) {
             demoted = true;
             updateRank();
-            parts.changes.selfChanged("this root cannot merge its tree with another one");
+            parts.changes.ownDescriptionChanged("this root cannot merge its tree with another one");
         }
     }
 
-    void treesMerged() {
+    void attachedToParent() {
         outsider = null;
     }
 
     private void updateRank() {
         if (!hasSteppedDown(context.self)) {
             boolean ranksLow = demoted || context.self.isBehindNat();
-            context.self = context.self.ranked(ranksLow ? preference - DEMOTION : preference, context.self.slots());
+            context.self = context.self.withPreferenceAndSlots(
+                    ranksLow ? preference - DEMOTION : preference, context.self.slots());
         }
     }
 
     /**
      * Called after each unsuccessful round of a persistent search. An edge node publishes an event, once per search,
-     * after {@link #STALLED_AFTER} or {@link #SLOTLESS_AFTER}.
+     * after {@link #STALLED_AFTER} or {@link #STALLED_IF_FULL_AFTER}.
      *
      * @param fullMembers the number of members that redirected this node
      */
-    void searchExhausted(int fullMembers) {
+    void searchRoundFailed(int fullMembers) {
         long searchingNanos = parts.search.searchingNanos();
         long beganNanos = context.now() - searchingNanos;
-        Duration limit = fullMembers > 0 && !context.id().isDialable() ? SLOTLESS_AFTER : STALLED_AFTER;
+        Duration limit = fullMembers > 0 && !context.id().isDialable() ? STALLED_IF_FULL_AFTER : STALLED_AFTER;
         if (context.id().isEdge() && searchingNanos >= limit.toNanos() && beganNanos != reportedSearchNanos) {
             reportedSearchNanos = beganNanos;
-            context.tell(new TreeEvent.SearchStalled(context.id(), fullMembers));
+            context.publish(new TreeEvent.SearchStalled(context.id(), fullMembers));
         }
     }
 }

@@ -20,22 +20,22 @@ final class Reconnect {
 
     private final AttachParts parts;
     private @Nullable NodeId target;
-    private long nextNanos = Long.MIN_VALUE;
+    private long nextAllowedNanos = Long.MIN_VALUE;
 
     Reconnect(AttachParts parts) {
         this.parts = parts;
     }
 
     /** Makes the parent the first target of the next search, if it may be redialled now. Returns whether it did so. */
-    boolean begin(NodeId parent) {
+    boolean tryBegin(NodeId parent) {
         if (parts.search.isPersistent()
                 || parts.departure.isLeaving()
                 || parts.place.parentAddress().isEmpty()
-                || parts.context.now() < nextNanos) {
+                || parts.context.now() < nextAllowedNanos) {
             return false;
         }
         target = parent;
-        nextNanos = parts.context.now() + INTERVAL_MIN.toNanos();
+        nextAllowedNanos = parts.context.now() + INTERVAL_MIN.toNanos();
         return true;
     }
 
@@ -46,7 +46,7 @@ final class Reconnect {
     /** Ends the attempt once the dial has succeeded or failed, and reports the root as lost if it was the target and the dial failed. */
     void tick() {
         NodeId dialled = target;
-        if (dialled == null || parts.search.hasDialled(dialled)) {
+        if (dialled == null || parts.search.isConnectingTo(dialled)) {
             return;
         }
         target = null;

@@ -58,19 +58,19 @@ final class RootClaims {
             return;
         }
         if (rootIsGone) {
-            inherit(Cause.PARENT_LOST);
+            succeedRoot(Cause.PARENT_LOST);
         } else {
-            askRoot();
+            probeLostRoot();
         }
     }
 
-    private void inherit(Cause cause) {
+    private void succeedRoot(Cause cause) {
         if (context.id().isDialable()) {
             parts.changes.becomeRoot(cause, Basis.HEIR, Optional.empty());
         }
     }
 
-    private void askRoot() {
+    private void probeLostRoot() {
         Member root = place.root();
         if (root != null && decisionNanos == Long.MAX_VALUE) {
             decisionNanos = context.now() + context.extendedNanos(context.settings.probeTimeout());
@@ -81,14 +81,14 @@ final class RootClaims {
     }
 
     /** Cancels the pending decision to replace the root if the probe response came from the root. */
-    void answered(NodeId from) {
+    void probeAnswered(NodeId from) {
         Member root = place.root();
         if (root != null && from.equals(root.id()) && !place.isRoot()) {
-            withdraw();
+            cancelDecision();
         }
     }
 
-    void withdraw() {
+    void cancelDecision() {
         decisionPostponed = false;
         decisionNanos = Long.MAX_VALUE;
     }
@@ -100,9 +100,9 @@ final class RootClaims {
             long lateNanos = context.now() - decisionNanos;
             decisionNanos = context.now() + Math.min(lateNanos, context.extendedNanos(context.settings.probeTimeout()));
         } else if (context.now() >= decisionNanos) {
-            withdraw();
+            cancelDecision();
             if (place.isSuccessor() && isRootStillSilent()) {
-                inherit(Cause.BEACON_LOST);
+                succeedRoot(Cause.BEACON_LOST);
             }
         }
     }
@@ -120,11 +120,11 @@ final class RootClaims {
      * Takes over from a leaving root, unless this node is leaving too. The root notifies only its successor, so this
      * node acts even if the ancestor path does not name it as the successor yet.
      */
-    void abdicated(NodeId from) {
+    void rootAbdicated(NodeId from) {
         Member root = place.root();
         if (root != null && from.equals(root.id()) && !parts.departure.isLeaving()) {
             abdicatedRoot = from;
-            inherit(Cause.PARENT_LEFT);
+            succeedRoot(Cause.PARENT_LEFT);
         }
     }
 
@@ -132,7 +132,7 @@ final class RootClaims {
      * Handles the root that a peer has named as its own. A node that outranks that root may replace it. Otherwise, a
      * root tries to join the named root's tree, and any other member notifies its own root if the named root ranks higher.
      */
-    void heardOf(Member root, NodeId from) {
+    void heardOfRoot(Member root, NodeId from) {
         if (from.equals(deadRoot)) {
             deadRoot = null;
         }
@@ -142,17 +142,17 @@ final class RootClaims {
             return;
         }
         if (context.id().isDialable() && context.self.rank().isBetterThan(root.rank())) {
-            heardOfWorse(root, from);
+            heardOfWorseRoot(root, from);
         } else if (place.isRoot() && !parts.roster.contains(root.id())) {
             parts.reachability.heardOfOtherTree(root.id(), from);
             if (!parts.search.isActive()) {
                 parts.search.begin(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), List.of(root.id(), from));
             }
         } else {
-            Member mine = place.root();
-            if (place.isAttached() && mine != null && root.rank().isBetterThan(mine.rank())) {
-                report(root, mine.id());
-                parts.otherTree.heardOf(root, from);
+            Member currentRoot = place.root();
+            if (place.isAttached() && currentRoot != null && root.rank().isBetterThan(currentRoot.rank())) {
+                reportBetterRoot(root, currentRoot.id());
+                parts.treeSwitch.scheduleMove(root, from);
             }
         }
     }
@@ -162,7 +162,7 @@ final class RootClaims {
      * longer a root forwards them to its own root. While many trees merge, the reports would otherwise circulate among
      * former roots.
      */
-    private void report(Member better, NodeId ownRoot) {
+    private void reportBetterRoot(Member better, NodeId ownRoot) {
         if (reportedRoot == null
                 || better.rank().isBetterThan(reportedRoot.rank())
                 || context.now() >= nextReportNanos) {
@@ -172,7 +172,7 @@ final class RootClaims {
         }
     }
 
-    private void heardOfWorse(Member root, NodeId from) {
+    private void heardOfWorseRoot(Member root, NodeId from) {
         // This node outranks the named root. An orphan waits, because that root may be about to yield to a better one.
         // After claimAfter the orphan must become the root, because a tree refuses a child that outranks its root.
         boolean joining = parts.search.hasCause(Cause.JOINED);
@@ -182,7 +182,7 @@ final class RootClaims {
             parts.changes.becomeRoot(Cause.BETTER_ROOT, Basis.RANK, Optional.of(root.id()));
         }
         if (place.isRoot() && !root.id().equals(from)) {
-            parts.rootDuty.probeRoot(root.id());
+            parts.rootDuty.askForRoot(root.id());
         }
     }
 
@@ -199,7 +199,7 @@ final class RootClaims {
      * Starts a new tree if this node has searched for {@link AttachSettings#claimAfter} (longer under overload), and
      * all older contacts are unresponsive.
      */
-    void foundTreeIfOldest() {
+    void startTreeIfOldest() {
         if (parts.departure.isLeaving()
                 || place.isRoot()
                 || !isLongSearch()

@@ -25,9 +25,9 @@ final class RootDuty {
     private final SubtreeMembers roster;
     private long nextBeaconNanos = Long.MAX_VALUE;
     private long nextPollNanos = Long.MAX_VALUE;
-    private long number;
-    private int pollTurn;
-    private @Nullable NodeId polledNext;
+    private long heartbeatNumber;
+    private int pollIndex;
+    private @Nullable NodeId extraPollTarget;
     private List<NodeId> contacts = List.of();
 
     RootDuty(AttachContext context, Place place, Children children, SubtreeMembers roster) {
@@ -61,13 +61,13 @@ final class RootDuty {
 
     /** Starts the heartbeats and polls when this node becomes the root. */
     void start() {
-        number = Math.max(number, place.beaconNumber());
+        heartbeatNumber = Math.max(heartbeatNumber, place.beaconNumber());
         nextBeaconNanos = context.now();
         nextPollNanos = context.now();
     }
 
     /** Makes the next call of {@link #tick} send a heartbeat, if this node is the root. */
-    void beatNow() {
+    void makeHeartbeatDue() {
         nextBeaconNanos = context.now();
     }
 
@@ -83,11 +83,11 @@ final class RootDuty {
         if (context.now() >= nextBeaconNanos) {
             nextBeaconNanos = context.now() + place.beaconIntervalNanos();
             refreshSuccessor();
-            passOnHeartbeat(new AttachMessage.RootHeartbeat(++number, 0, 0), place.idleIntervalNanos());
+            passOnHeartbeat(new AttachMessage.RootHeartbeat(++heartbeatNumber, 0, 0), place.idleIntervalNanos());
         }
         if (context.now() >= nextPollNanos) {
             nextPollNanos = context.now() + context.jittered(ROOT_POLL_INTERVAL.toNanos());
-            poll();
+            pollForOtherRoots();
         }
     }
 
@@ -95,7 +95,7 @@ final class RootDuty {
         return place.isRoot() ? Math.min(nextBeaconNanos, nextPollNanos) : Long.MAX_VALUE;
     }
 
-    void passOn(AttachMessage message) {
+    void sendToChildren(AttachMessage message) {
         for (Child child : children.all()) {
             context.sendOnLink(child.id(), message);
         }
@@ -124,13 +124,13 @@ final class RootDuty {
     }
 
     /** Sends a new child the ancestor path, if a root is known, and the latest heartbeat, if this node is attached. */
-    void greet(NodeId child) {
+    void greetChild(NodeId child) {
 
         if (place.root() != null) {
             context.sendOnLink(child, ancestorPath(place.root()));
         }
         if (place.isAttached()) {
-            long current = place.isRoot() ? number : place.beaconNumber();
+            long current = place.isRoot() ? heartbeatNumber : place.beaconNumber();
             long held = place.isRoot() ? 0 : place.beaconAge();
             context.sendOnLink(child, new AttachMessage.RootHeartbeat(Math.max(0, current), place.delayNanos(), held));
         }
@@ -139,7 +139,7 @@ final class RootDuty {
     void passOnAncestorPath() {
         Member root = place.root();
         if (root != null) {
-            passOn(ancestorPath(root));
+            sendToChildren(ancestorPath(root));
             // If the root has changed, a child counts as detached until it receives a heartbeat of the new root.
             sendNextHeartbeatToAll();
         }
@@ -153,7 +153,7 @@ final class RootDuty {
 
     /** Chooses the successor and, if it has changed, sends the ancestor path again. */
     void refreshSuccessor() {
-        @Nullable Member best = roster.best().orElse(null);
+        @Nullable Member best = roster.highestRanked().orElse(null);
         @Nullable Member successor = place.successor();
         boolean same = best == null
                 ? successor == null
@@ -165,31 +165,31 @@ final class RootDuty {
     }
 
     /**
-     * Asks up to three members which root they follow: the member given to {@link #pollNext}, the oldest contact other
+     * Asks up to three members which root they follow: the member given to {@link #addToNextPoll}, the oldest contact other
      * than this node, and one more contact in round-robin order. Members of this tree are skipped.
      */
-    private void poll() {
-        if (polledNext != null && !roster.contains(polledNext)) {
-            probeRoot(polledNext);
+    private void pollForOtherRoots() {
+        if (extraPollTarget != null && !roster.contains(extraPollTarget)) {
+            askForRoot(extraPollTarget);
         }
-        polledNext = null;
+        extraPollTarget = null;
         Optional<NodeId> rendezvous = rendezvous().filter(r -> !roster.contains(r));
-        rendezvous.ifPresent(this::probeRoot);
+        rendezvous.ifPresent(this::askForRoot);
         for (int i = 0; i < contacts.size(); i++) {
-            NodeId contact = contacts.get(Math.floorMod(pollTurn++, contacts.size()));
+            NodeId contact = contacts.get(Math.floorMod(pollIndex++, contacts.size()));
             boolean outsider = !contact.equals(context.id()) && !roster.contains(contact);
             if (outsider && !Optional.of(contact).equals(rendezvous)) {
-                probeRoot(contact);
+                askForRoot(contact);
                 return;
             }
         }
     }
 
-    void pollNext(NodeId member) {
-        polledNext = member;
+    void addToNextPoll(NodeId member) {
+        extraPollTarget = member;
     }
 
-    void probeRoot(NodeId to) {
+    void askForRoot(NodeId to) {
         context.send(to, new AttachMessage.RootProbe(context.self));
     }
 

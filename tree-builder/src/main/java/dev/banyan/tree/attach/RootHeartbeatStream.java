@@ -2,12 +2,12 @@ package dev.banyan.tree.attach;
 
 /**
  * The latest root heartbeat that one node has sent. In a simulation, the node's descendants share this object instead
- * of each receiving a message per heartbeat. Every {@link Attachment} that {@linkplain Attachment#hear subscribes}
+ * of each receiving a message per heartbeat. Every {@link Attachment} that {@linkplain Attachment#followHeartbeats subscribes}
  * reads the heartbeat from here, so the cost of simulating a heartbeat does not depend on the number of receivers. Not
  * thread-safe.
  *
  * <p>Subscribers do not detect a heartbeat timeout ({@code banyan.tree.attach.beacon-timeout}). If the heartbeats stop,
- * the simulator must {@linkplain Attachment#leaveStream unsubscribe} all of them by the time that timeout expires.
+ * the simulator must {@linkplain Attachment#unfollowHeartbeats unsubscribe} all of them by the time that timeout expires.
  */
 public final class RootHeartbeatStream {
     private long number = -1;
@@ -20,7 +20,7 @@ public final class RootHeartbeatStream {
      * @param nowNanos the time at which the heartbeat counts as having arrived at all subscribers, on their clock
      * @return whether the heartbeat is newer than the previous one
      */
-    public boolean sent(long beaconNumber, long nowNanos) {
+    public boolean recordIfNewer(long beaconNumber, long nowNanos) {
         if (beaconNumber <= number) {
             return false;
         }

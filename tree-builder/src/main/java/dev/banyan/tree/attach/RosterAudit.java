@@ -23,7 +23,7 @@ final class RosterAudit {
      * subtracted from the measured duration instead of resetting it.
      */
     static final class Dispute {
-        private boolean isOpen;
+        private boolean isOngoing;
         private long updatedNanos;
         /** The time in disagreement minus the time in agreement, since the last request; never negative. */
         private long netNanos;
@@ -32,7 +32,7 @@ final class RosterAudit {
 
         private void update(long nowNanos, boolean disagrees) {
             long elapsedNanos = nowNanos - updatedNanos;
-            if (isOpen) {
+            if (isOngoing) {
                 netNanos += elapsedNanos;
             } else if (netNanos > 0 && elapsedNanos < netNanos) {
                 netNanos -= elapsedNanos;
@@ -40,7 +40,7 @@ final class RosterAudit {
                 netNanos = 0;
                 requests = 0;
             }
-            isOpen = disagrees;
+            isOngoing = disagrees;
             updatedNanos = nowNanos;
         }
     }
@@ -62,7 +62,7 @@ final class RosterAudit {
             int known = child.reportedSize == 0 ? 0 : roster.size(child.id());
             Dispute dispute = child.dispute;
             dispute.update(context.now(), known != child.reportedSize);
-            if (!dispute.isOpen) {
+            if (!dispute.isOngoing) {
                 continue;
             }
             if (dispute.netNanos >= limitNanos(dispute)) {

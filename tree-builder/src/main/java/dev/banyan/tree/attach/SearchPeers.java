@@ -13,11 +13,11 @@ final class SearchPeers {
     /** The number of random contacts probed in a look, which is a voluntary search for a better parent. */
     private static final int LOOK_CONTACTS = 6;
 
-    /** The number of random contacts that {@link #outboundProspects} returns for comparison with the parent. */
-    private static final int OUTBOUND_PROSPECTS = 2;
+    /** The number of random contacts that {@link #outboundCandidates} returns for comparison with the parent. */
+    private static final int OUTBOUND_CONTACTS = 2;
 
     /** The number of random contacts that a node probes while it is short of CPU time. */
-    private static final int STARVED_RANDOM_SOURCES = 2;
+    private static final int STARVED_CONTACTS = 2;
 
     private final AttachParts parts;
     private final AttachContext context;
@@ -28,11 +28,11 @@ final class SearchPeers {
     }
 
     /** Returns the peers to probe when this node joins or needs a new parent, best first. */
-    List<NodeId> sources() {
+    List<NodeId> peersToProbe() {
         if (context.starved) {
-            return fewSources();
+            return peersWhileStarved();
         }
-        int width = AttachSettings.PROBE_WIDTH;
+        int width = AttachSettings.PARALLEL_PROBES_MAX;
         LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(sources::add);
         sources.addAll(parts.table.nearest(Math.max(1, width - 2)));
@@ -57,17 +57,17 @@ final class SearchPeers {
      * Returns the few peers that a starved node probes. They include the oldest contacts, because the oldest responsive member
      * becomes the root if the tree has none.
      */
-    private List<NodeId> fewSources() {
+    private List<NodeId> peersWhileStarved() {
         List<NodeId> contacts = new ArrayList<>(parts.rootDuty.contacts());
         contacts.removeIf(this::isExcluded);
         LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
-        contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(1).forEach(sources::add);
+        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(1).forEach(sources::add);
         oldestResponsive().ifPresent(sources::add);
         Member root = parts.place.root();
-        if (root != null && !parts.search.hasAsked(root.id())) {
+        if (root != null && !parts.search.hasProbed(root.id())) {
             sources.add(root.id());
         }
-        for (int i = 0; i < STARVED_RANDOM_SOURCES && !contacts.isEmpty(); i++) {
+        for (int i = 0; i < STARVED_CONTACTS && !contacts.isEmpty(); i++) {
             sources.add(contacts.remove(context.random.nextInt(contacts.size())));
         }
         return new ArrayList<>(sources);
@@ -76,28 +76,28 @@ final class SearchPeers {
     /** Returns the oldest contact that has responded in this search. */
     private Optional<NodeId> oldestResponsive() {
         return parts.rootDuty.contacts().stream()
-                .filter(contact -> parts.search.hasAsked(contact) && !parts.search.isSilent(contact))
+                .filter(contact -> parts.search.hasProbed(contact) && !parts.search.isSilent(contact))
                 .findFirst();
     }
 
     /**
      * Returns the peers that a look probes: those whose cost might be below {@code boundNanos}, and the node that has
      * promised a slot. Some random contacts and the nearest unknown ancestor are added to discover new candidates. A
-     * node that needs an outbound or NAT slot probes the {@link #outboundProspects} instead.
+     * node that needs an outbound or NAT slot probes the {@link #outboundCandidates} instead.
      */
-    List<NodeId> prospects(long boundNanos) {
+    List<NodeId> peersForLook(long boundNanos) {
         if (!context.id().isDialable()) {
-            return outboundProspects();
+            return outboundCandidates();
         }
         if (!parts.place.hasLocalParent()) {
             // Behind NAT with a remote parent, also probe the root, which knows all members with this public address.
-            LinkedHashSet<NodeId> peers = new LinkedHashSet<>(outboundProspects());
+            LinkedHashSet<NodeId> peers = new LinkedHashSet<>(outboundCandidates());
             Optional.ofNullable(parts.place.root()).ifPresent(root -> peers.add(root.id()));
             return new ArrayList<>(peers);
         }
         LinkedHashSet<NodeId> prospects = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(prospects::add);
-        prospects.addAll(parts.prospects.within(
+        prospects.addAll(parts.lookCandidates.select(
                 boundNanos,
                 parts.roster.sizeWithSelf(),
                 2 * parts.improvement.intervalNanos(),
@@ -123,8 +123,8 @@ final class SearchPeers {
      */
     private void addContacts(Set<NodeId> sources) {
         List<NodeId> contacts = parts.rootDuty.contacts();
-        int wanted = Math.min(contacts.size(), AttachSettings.PROBE_WIDTH / 2);
-        contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(wanted).forEach(sources::add);
+        int wanted = Math.min(contacts.size(), AttachSettings.PARALLEL_PROBES_MAX / 2);
+        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(wanted).forEach(sources::add);
         oldestResponsive().ifPresent(sources::add);
         for (int i = 0; i < wanted; i++) {
             sources.add(contacts.get(context.random.nextInt(contacts.size())));
@@ -132,11 +132,11 @@ final class SearchPeers {
     }
 
     /** Returns the parent and a few random contacts, to compare their free slots; empty if there is no such contact. */
-    private List<NodeId> outboundProspects() {
+    private List<NodeId> outboundCandidates() {
         List<NodeId> others = new ArrayList<>(parts.rootDuty.contacts());
         others.removeIf(this::isExcluded);
         List<NodeId> prospects = new ArrayList<>();
-        while (prospects.size() < OUTBOUND_PROSPECTS && !others.isEmpty()) {
+        while (prospects.size() < OUTBOUND_CONTACTS && !others.isEmpty()) {
             prospects.add(others.remove(context.random.nextInt(others.size())));
         }
         NodeId parent = parts.place.parent();
@@ -148,19 +148,20 @@ final class SearchPeers {
 
     /** Whether a child of a full peer is worth a probe, as a parent below the cost bound or for a displacement. */
     boolean isPromising(NodeId parent, ChildHint hint, long boundNanos) {
-        CandidateTable.Known known = parts.table.get(parent);
+        CandidateTable.KnownPeer known = parts.table.get(parent);
         if (known == null || known.position == null) {
             return true;
         }
-        Takeover.Searcher searcher = new Takeover.Searcher(
+        Displacement.Searcher searcher = new Displacement.Searcher(
                 Urgency.MOVE,
                 Long.MAX_VALUE,
                 parts.roster.sizeWithSelf(),
                 parts.children.freeOrphanSlots(),
                 parts.place);
-        return parts.prospects.isPromising(known.position, hint, boundNanos, parts.roster.sizeWithSelf())
+        return parts.lookCandidates.isPromising(known.position, hint, boundNanos, parts.roster.sizeWithSelf())
                 || (searcher.freeSlots() > 0
-                        && parts.takeover.mightTake(searcher, known, hint, parts.prospects.leastRttNanos(hint)));
+                        && parts.displacements.mightDisplace(
+                                searcher, known, hint, parts.lookCandidates.optimisticRttNanos(hint)));
     }
 
     /** Whether the node cannot become this node's new parent now. */

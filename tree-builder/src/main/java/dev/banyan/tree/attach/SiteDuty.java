@@ -25,10 +25,10 @@ final class SiteDuty {
     private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** A round visits all members, so the interval grows by {@link #ROUND_NANOS} each time the tree grows by this many members. */
-    private static final int MEMBERS_PER_ROUND = 5000;
+    private static final int MEMBERS_PER_STEP = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
-    private static final int PROMPT_ROUNDS = 8;
+    private static final int ROUNDS_BEFORE_BACKOFF = 8;
 
     private static final int DOUBLINGS_MAX = 6;
 
@@ -36,7 +36,7 @@ final class SiteDuty {
     private final AttachContext context;
     private SiteInference inference = new SiteInference();
     private boolean inferenceDue;
-    private boolean held;
+    private boolean paused;
 
     private long seenRevision = -1;
     private int rounds;
@@ -48,21 +48,21 @@ final class SiteDuty {
     }
 
     /** Applies a change of the site label. A node that had no label and still has none keeps its site. */
-    void labelled(Site site) {
+    void labelChanged(Site site) {
         if (site.isLabelled() || context.site().isLabelled()) {
-            moveTo(site.isLabelled() ? site : unlabelledSite());
+            changeSite(site.isLabelled() ? site : unlabelledSite());
         }
     }
 
     /**
      * Updates an unlabelled node's site after its public address has changed. The caller must report the change with
-     * {@link PlaceChanges#selfChanged}.
+     * {@link PlaceChanges#ownDescriptionChanged}.
      */
     void natChanged() {
         Site site = context.site();
         Site unlabelled = unlabelledSite();
         if (!site.isLabelled() && (site.isNatSite() || unlabelled.isNatSite()) && !site.sharesNetworkWith(unlabelled)) {
-            enter(unlabelled);
+            setSite(unlabelled);
         }
     }
 
@@ -83,46 +83,46 @@ final class SiteDuty {
                         context.id().name()));
     }
 
-    private void moveTo(Site site) {
-        if (enter(site) && !parts.place.isRoot()) {
-            parts.changes.selfChanged("this node is in another site");
+    private void changeSite(Site site) {
+        if (setSite(site) && !parts.place.isRoot()) {
+            parts.changes.ownDescriptionChanged("this node is in another site");
         }
     }
 
     /** Sets this node's site and notifies the children. Returns whether the site has changed. */
-    private boolean enter(Site site) {
+    private boolean setSite(Site site) {
         if (site.equals(context.site())) {
             return false;
         }
-        context.self = context.self.in(site);
-        context.tell(new TreeEvent.SiteChanged(site));
+        context.self = context.self.withSite(site);
+        context.publish(new TreeEvent.SiteChanged(site));
         parts.children.all().forEach(child -> context.sendOnLink(child.id(), new SiteMessage.ParentSite(site)));
-        parts.linkSurvey.changed();
+        parts.linkSurvey.markStale();
         seenRevision = -1;
         return true;
     }
 
     /** Sends a new child this node's site, which may have changed since the child was accepted. */
-    void greet(NodeId child) {
+    void greetChild(NodeId child) {
         if (!context.site().isNone()) {
             context.sendOnLink(child, new SiteMessage.ParentSite(context.site()));
         }
     }
 
     /** Suspends or resumes rounds. During a transfer, members do not move, and round-trip times reflect queueing. */
-    void hold(boolean nowHeld) {
-        held = nowHeld;
-        if (!held && parts.place.isRoot() && nextRoundNanos != Long.MAX_VALUE) {
+    void setPaused(boolean nowPaused) {
+        paused = nowPaused;
+        if (!paused && parts.place.isRoot() && nextRoundNanos != Long.MAX_VALUE) {
             // Members ignore advice during a transfer, so repeat the advice soon.
             restartRounds();
         }
     }
 
     void received(NodeId from, SiteMessage message) {
-        message.accept(new Reader(parts.place.hasParent(from), parts.children.get(from)));
+        message.accept(new MessageHandler(parts.place.hasParent(from), parts.children.get(from)));
     }
 
-    void passUp(SiteMessage.Measured message) {
+    void forwardToRoot(SiteMessage.Measured message) {
         NodeId parent = parts.place.parent();
         if (parts.place.isRoot()) {
             inference.measured(message);
@@ -132,7 +132,7 @@ final class SiteDuty {
     }
 
     long nextWakeNanos() {
-        return parts.place.isRoot() && !held ? nextRoundNanos : Long.MAX_VALUE;
+        return parts.place.isRoot() && !paused ? nextRoundNanos : Long.MAX_VALUE;
     }
 
     void tick() {
@@ -159,8 +159,8 @@ final class SiteDuty {
     }
 
     private long intervalNanos() {
-        int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, rounds - PROMPT_ROUNDS));
-        return Backoff.doubled(ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_ROUND), doublings);
+        int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, rounds - ROUNDS_BEFORE_BACKOFF));
+        return Backoff.doubled(ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_STEP), doublings);
     }
 
     /** Runs one round of inference and advice. Returns whether another round is needed. */
@@ -171,7 +171,7 @@ final class SiteDuty {
         List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer() : List.of());
         List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
         messages.addAll(advice);
-        Reader fromRoot = new Reader(true, null);
+        MessageHandler fromRoot = new MessageHandler(true, null);
         messages.forEach(message -> message.accept(fromRoot));
         return inferenceDue || !advice.isEmpty();
     }
@@ -196,9 +196,9 @@ final class SiteDuty {
         if (!possible) {
             inference = new SiteInference();
             inferenceDue = false;
-            return SiteInference.withdraw(tree);
+            return SiteInference.withdrawalMessages(tree);
         }
-        SiteInference.Round round = inference.round(tree, parts.linkSurvey.links());
+        SiteInference.Round round = inference.runRound(tree, parts.linkSurvey.summary());
         inferenceDue = !round.settled();
         return round.messages();
     }
@@ -220,11 +220,11 @@ final class SiteDuty {
     }
 
     /** Handles site messages, and ignores those that come from the wrong direction. */
-    private final class Reader implements SiteMessage.Visitor {
+    private final class MessageHandler implements SiteMessage.Visitor {
         private final boolean fromAbove;
         private final Children.@Nullable Child child;
 
-        Reader(boolean fromAbove, Children.@Nullable Child child) {
+        MessageHandler(boolean fromAbove, Children.@Nullable Child child) {
             this.fromAbove = fromAbove;
             this.child = child;
         }
@@ -234,7 +234,7 @@ final class SiteDuty {
             if (fromAbove) {
                 parts.place.parentSite(message.site());
                 if (context.site().isNatSite() && message.site().isNatSite()) {
-                    moveTo(message.site());
+                    changeSite(message.site());
                 }
             }
         }
@@ -244,7 +244,7 @@ final class SiteDuty {
             if (fromAbove
                     && passDown(List.of(message.member()), below -> message)
                     && !message.parents().isEmpty()) {
-                parts.improvement.advise(message.parents());
+                parts.improvement.followAdvice(message.parents());
             }
         }
 
@@ -256,7 +256,7 @@ final class SiteDuty {
                     && !context.site().isLabelled()
                     && !message.site().isLabelled()
                     && !context.self.isBehindNat()) {
-                moveTo(message.site());
+                changeSite(message.site());
             }
         }
 
@@ -264,7 +264,7 @@ final class SiteDuty {
         public void links(SiteMessage.Links message) {
             if (child != null) {
                 child.links = message;
-                parts.linkSurvey.changed();
+                parts.linkSurvey.markStale();
             }
         }
 
@@ -279,7 +279,7 @@ final class SiteDuty {
         @Override
         public void measured(SiteMessage.Measured message) {
             if (child != null && child.id().equals(parts.roster.via(message.member()))) {
-                passUp(message);
+                forwardToRoot(message);
             }
         }
     }

@@ -15,13 +15,13 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     private static final int ROSTER_LIMIT = 200_000;
 
     /** Multiplies the grace period while this node is starved, because records then travel up the tree more slowly. */
-    private static final int STARVED_GRACES = 5;
+    private static final int STARVED_GRACE_FACTOR = 5;
 
     private final AttachContext context;
     private final Place place;
-    private final NatMembers behindNat = new NatMembers();
+    private final NatMembers natMembers = new NatMembers();
     /** Null if it must be recomputed. */
-    private @Nullable Member best;
+    private @Nullable Member highestRanked;
 
     private long revision;
 
@@ -39,7 +39,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     void tick() {
         evictOverdue();
         if (place.isRoot()) {
-            dropNews();
+            dropRecordsToReport();
         }
     }
 
@@ -53,20 +53,20 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         return size() + 1;
     }
 
-    NatMembers behindNat() {
-        return behindNat;
+    NatMembers natMembers() {
+        return natMembers;
     }
 
-    Optional<Member> best() {
-        if (best == null) {
-            memberRecords().forEach(memberRecord -> best = better(best, memberRecord.member()));
+    Optional<Member> highestRanked() {
+        if (highestRanked == null) {
+            memberRecords().forEach(memberRecord -> highestRanked = higherRanked(highestRanked, memberRecord.member()));
         }
         // Members that cannot be dialled rank last, so the filter removes the best member only if no member can be
         // dialled.
-        return Optional.ofNullable(best).filter(member -> member.id().isDialable());
+        return Optional.ofNullable(highestRanked).filter(member -> member.id().isDialable());
     }
 
-    private static Member better(@Nullable Member one, Member other) {
+    private static Member higherRanked(@Nullable Member one, Member other) {
         return one == null || other.rank().compareTo(one.rank()) < 0 ? other : one;
     }
 
@@ -82,7 +82,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
 
     @Override
     protected long graceNanos() {
-        return (context.starved ? STARVED_GRACES : 1) * super.graceNanos();
+        return (context.starved ? STARVED_GRACE_FACTOR : 1) * super.graceNanos();
     }
 
     @Override
@@ -97,21 +97,21 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         }
         revision++;
         if (before != null && !before.member().equals(now.member())) {
-            behindNat.remove(before.member());
-            best = null;
-        } else if (best != null || size() == 1) {
-            best = better(best, now.member());
+            natMembers.remove(before.member());
+            highestRanked = null;
+        } else if (highestRanked != null || size() == 1) {
+            highestRanked = higherRanked(highestRanked, now.member());
         }
-        behindNat.add(now.member());
-        context.tell(new TreeEvent.MemberAttached(now.member(), now.parent().orElseThrow()));
+        natMembers.add(now.member());
+        context.publish(new TreeEvent.MemberAttached(now.member(), now.parent().orElseThrow()));
     }
 
     @Override
-    protected void forgotten(MembershipRecord last, Loss loss) {
+    protected void memberRemoved(MembershipRecord last, RemovalCause loss) {
         revision++;
-        behindNat.remove(last.member());
-        if (last.member().equals(best)) {
-            best = null;
+        natMembers.remove(last.member());
+        if (last.member().equals(highestRanked)) {
+            highestRanked = null;
         }
         TreeEvent.Departure departure = switch (loss) {
             case GONE -> last.left() ? TreeEvent.Departure.LEFT : TreeEvent.Departure.GONE;
@@ -124,6 +124,6 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
                         + context.settings.orphanGrace().toMillis() + " ms";
             case DETACHED -> "detached";
         };
-        context.tell(new TreeEvent.MemberDetached(last.node(), departure, reason));
+        context.publish(new TreeEvent.MemberDetached(last.node(), departure, reason));
     }
 }

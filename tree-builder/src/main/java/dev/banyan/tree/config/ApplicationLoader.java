@@ -15,22 +15,25 @@ import java.util.regex.Pattern;
  */
 public final class ApplicationLoader {
     /** Shared by all nodes, because Typesafe Config parses all defaults again for each different loader. */
-    private static final ClassLoader OWN = new ReducedResources(ApplicationLoader.class.getClassLoader());
+    private static final ClassLoader LIBRARY_LOADER =
+            new ResourceFilteringLoader(ApplicationLoader.class.getClassLoader());
 
     private ApplicationLoader() {}
 
     /**
      * Returns the thread's context class loader if it differs from this library's loader and can see this class;
-     * otherwise {@link #own}.
+     * otherwise {@link #ofLibrary}.
      */
     public static ClassLoader find() {
         ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return ofThread != null && ofThread != OWN.getParent() && seesThisClass(ofThread) ? ofThread : OWN;
+        return ofThread != null && ofThread != LIBRARY_LOADER.getParent() && seesThisClass(ofThread)
+                ? ofThread
+                : LIBRARY_LOADER;
     }
 
     /** Returns a class loader for this library's class path, regardless of the calling thread. */
-    public static ClassLoader own() {
-        return OWN;
+    public static ClassLoader ofLibrary() {
+        return LIBRARY_LOADER;
     }
 
     private static boolean seesThisClass(ClassLoader loader) {
@@ -50,14 +53,14 @@ public final class ApplicationLoader {
      *
      * <p>It also strips the comments from Pekko's reference.conf files, where they make up four fifths of the text.
      */
-    private static final class ReducedResources extends ClassLoader {
+    private static final class ResourceFilteringLoader extends ClassLoader {
         private static final Pattern PEKKO_JAR = Pattern.compile("/pekko-[^/]*\\.jar!/[^/]*$");
 
         static {
             registerAsParallelCapable();
         }
 
-        ReducedResources(ClassLoader parent) {
+        ResourceFilteringLoader(ClassLoader parent) {
             super(parent);
         }
 

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  */
 public record BitRate(long bitsPerSecond) {
     /** The upper bound for plausible network rates and for rate limits, in bits per second. */
-    public static final long HIGHEST = 1_000_000_000_000L;
+    public static final long MAX_BITS_PER_SECOND = 1_000_000_000_000L;
 
-    private static final Pattern FORM =
+    private static final Pattern SYNTAX =
             Pattern.compile("(\\d{1,18}(?:\\.\\d{1,12})?) ?(?:([kmgt]?)bit)?", Pattern.CASE_INSENSITIVE);
     private static final String PREFIXES = "kmgt";
 
@@ -31,7 +31,7 @@ public record BitRate(long bitsPerSecond) {
      *     quotes the text
      */
     public static BitRate parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = SYNTAX.matcher(text);
         if (matcher.matches()) {
             String prefix = matcher.group(2);
             int thousands = prefix == null || prefix.isEmpty()

@@ -22,16 +22,16 @@ public final class Durations {
      * @param method the name of the called method, for the error message
      * @throws IllegalArgumentException if the timeout is negative
      */
-    public static Duration timeoutOf(String method, Duration timeout) {
+    public static Duration checkedTimeout(String method, Duration timeout) {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException(
-                    "the timeout of " + method + " must not be negative, was " + text(timeout));
+                    "the timeout of " + method + " must not be negative, was " + format(timeout));
         }
         return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
     }
 
     /** Returns the exact value with a unit, such as {@code 250 ms}, {@code 1.5 s}, {@code 10 min} or {@code 24 h}. */
-    public static String text(Duration duration) {
+    public static String format(Duration duration) {
         long whole = duration.getSeconds();
         if (duration.getNano() == 0 && whole > MINUTE_SECONDS && whole % MINUTE_SECONDS == 0) {
             return whole % HOUR_SECONDS == 0 ? whole / HOUR_SECONDS + " h" : whole / MINUTE_SECONDS + " min";
@@ -46,9 +46,9 @@ public final class Durations {
      * Returns a measured time at a precision that suits its size, such as {@code 0.4 ms}, {@code 41 ms}, {@code 11.3
      * s}, {@code 5 min 7 s} or {@code 2 h 3 min}. The value is rounded toward zero.
      */
-    public static String rounded(Duration duration) {
+    public static String formatRounded(Duration duration) {
         if (duration.isNegative()) {
-            return "-" + rounded(duration.negated());
+            return "-" + formatRounded(duration.negated());
         }
         long seconds = duration.toSeconds();
         if (seconds >= HOUR_SECONDS) {
@@ -61,6 +61,6 @@ public final class Durations {
         }
         long nanos = duration.toNanos();
         long stepNanos = seconds > 0 ? 100_000_000 : duration.toMillis() >= 10 ? 1_000_000 : 100_000;
-        return nanos < stepNanos ? "0 ms" : text(Duration.ofNanos(nanos - nanos % stepNanos));
+        return nanos < stepNanos ? "0 ms" : format(Duration.ofNanos(nanos - nanos % stepNanos));
     }
 }

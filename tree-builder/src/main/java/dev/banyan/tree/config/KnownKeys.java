@@ -38,12 +38,12 @@ public final class KnownKeys {
         this.freeForm = List.copyOf(freeForm);
     }
 
-    private void collect(ConfigObject object, String path, SortedSet<String> known) {
+    private void collectKeys(ConfigObject object, String path, SortedSet<String> known) {
         object.forEach((name, value) -> {
             String key = childKey(path, name);
             known.add(key);
             if (value instanceof ConfigObject inner && !freeForm.contains(key)) {
-                collect(inner, key, known);
+                collectKeys(inner, key, known);
             }
         });
     }
@@ -54,34 +54,35 @@ public final class KnownKeys {
      * @throws ConfigException for the first key that is unknown or of the wrong kind; names the file, the line, the key
      *     and any similar known key
      */
-    public void check(Config own) {
-        check(own.root(), defaults, "");
+    public void check(Config userSettings) {
+        check(userSettings.root(), defaults, "");
     }
 
-    private void check(ConfigObject own, ConfigObject allowed, String path) {
-        for (Map.Entry<String, ConfigValue> entry : inOrderOfTheFile(own)) {
+    private void check(ConfigObject userSettings, ConfigObject allowed, String path) {
+        for (Map.Entry<String, ConfigValue> entry : inFileOrder(userSettings)) {
             String key = childKey(path, entry.getKey());
             ConfigValue value = entry.getValue();
-            ConfigValue example = allowed.get(entry.getKey());
-            if (example == null) {
-                throw unknown(key, value);
+            ConfigValue defaultValue = allowed.get(entry.getKey());
+            if (defaultValue == null) {
+                throw unknownKeyError(key, value);
             }
             boolean isSection = value instanceof ConfigObject;
-            if (isSection != example instanceof ConfigObject) {
-                throw Refusal.of(
+            if (isSection != defaultValue instanceof ConfigObject) {
+                throw SettingError.of(
                         value.origin(),
                         key,
-                        "must be a " + (isSection ? "value" : "section in braces") + ", was " + Refusal.shown(value));
+                        "must be a " + (isSection ? "value" : "section in braces") + ", was "
+                                + SettingError.formatValue(value));
             }
             if (value instanceof ConfigObject inner
-                    && example instanceof ConfigObject innerAllowed
+                    && defaultValue instanceof ConfigObject innerAllowed
                     && !freeForm.contains(key)) {
                 check(inner, innerAllowed, key);
             }
         }
     }
 
-    private static List<Map.Entry<String, ConfigValue>> inOrderOfTheFile(ConfigObject object) {
+    private static List<Map.Entry<String, ConfigValue>> inFileOrder(ConfigObject object) {
         Comparator<Map.Entry<String, ConfigValue>> byLine =
                 Comparator.comparingInt(entry -> entry.getValue().origin().lineNumber());
         return object.entrySet().stream()
@@ -89,28 +90,29 @@ public final class KnownKeys {
                 .toList();
     }
 
-    private ConfigException unknown(String key, ConfigValue value) {
+    private ConfigException unknownKeyError(String key, ConfigValue value) {
         boolean isOutside = !key.startsWith(root + ".");
-        Optional<String> meant =
-                isOutside && freeForm.contains(childKey(root, key)) ? Optional.of(childKey(root, key)) : nearest(key);
+        Optional<String> meant = isOutside && freeForm.contains(childKey(root, key))
+                ? Optional.of(childKey(root, key))
+                : mostSimilarKey(key);
         String hint = meant.map(likely -> "; did you mean " + likely + "?").orElse("");
         String reason = isOutside
                 ? "must be inside the " + root + " section" + hint
                 : "unknown setting" + (hint.isEmpty() ? "; remove it" : hint + " If not, remove it");
-        return Refusal.of(value.origin(), key, reason);
+        return SettingError.of(value.origin(), key, reason);
     }
 
     /**
      * Returns the most similar of the known keys that are within edit distance {@link #EDIT_DISTANCE_MAX} of the key, or that have
      * the same last path element.
      */
-    private Optional<String> nearest(String key) {
+    private Optional<String> mostSimilarKey(String key) {
         SortedSet<String> known = new TreeSet<>();
-        collect(defaults, "", known);
+        collectKeys(defaults, "", known);
         return known.stream()
-                .filter(candidate -> distance(key, candidate) <= EDIT_DISTANCE_MAX
+                .filter(candidate -> editDistance(key, candidate) <= EDIT_DISTANCE_MAX
                         || lastElement(key).equals(lastElement(candidate)))
-                .min(Comparator.comparingInt(candidate -> distance(key, candidate)));
+                .min(Comparator.comparingInt(candidate -> editDistance(key, candidate)));
     }
 
     private static String lastElement(String key) {
@@ -119,7 +121,7 @@ public final class KnownKeys {
     }
 
     /** Returns the Levenshtein distance. */
-    private static int distance(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
             previous[j] = j;

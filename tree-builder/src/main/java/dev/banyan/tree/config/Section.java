@@ -37,9 +37,9 @@ public final class Section {
     public static final String SET_BY_APPLICATION = "set by the application";
 
     /** The key under which a single value is wrapped in a {@link Config}, whose typed getters then parse the value. */
-    private static final String VALUE = "value";
+    private static final String WRAPPER_KEY = "value";
 
-    private static final String DURATION_FORM = " with a unit, such as 500ms or 2s";
+    private static final String UNIT_HINT = " with a unit, such as 500ms or 2s";
     private static final List<String> SIZE_UNITS = List.of(" bytes", " KiB", " MiB", " GiB", " TiB");
 
     private final Config root;
@@ -69,49 +69,49 @@ public final class Section {
 
     /** Returns the subsection with the given key. */
     public Section section(String key) {
-        return new Section(root, full(key), advancedDefaults);
+        return new Section(root, fullPath(key), advancedDefaults);
     }
 
     /** Reads a positive duration. The value must have a unit. */
     public Duration positiveDuration(String key) {
         return read(
                 key,
-                "must be a positive duration" + DURATION_FORM,
-                Section::durationOf,
+                "must be a positive duration" + UNIT_HINT,
+                Section::parseDuration,
                 duration -> !duration.isNegative() && !duration.isZero());
     }
 
-    /** Reads a positive duration as an advanced setting, whose default is {@code otherwise}. */
-    public Duration positiveDuration(String key, Duration otherwise) {
-        return withDefault(key, otherwise).positiveDuration(key);
+    /** Reads a positive duration as an advanced setting, whose default is {@code fallback}. */
+    public Duration positiveDuration(String key, Duration fallback) {
+        return withDefault(key, fallback).positiveDuration(key);
     }
 
     /** Reads a non-negative duration. A value other than 0 must have a unit. */
     public Duration duration(String key) {
         return read(
                 key,
-                "must be a non-negative duration" + DURATION_FORM,
-                Section::durationOf,
+                "must be a non-negative duration" + UNIT_HINT,
+                Section::parseDuration,
                 duration -> !duration.isNegative());
     }
 
-    /** Reads a non-negative duration as an advanced setting, whose default is {@code otherwise}. */
-    public Duration duration(String key, Duration otherwise) {
-        return withDefault(key, otherwise).duration(key);
+    /** Reads a non-negative duration as an advanced setting, whose default is {@code fallback}. */
+    public Duration duration(String key, Duration fallback) {
+        return withDefault(key, fallback).duration(key);
     }
 
     /** Reads a duration within inclusive bounds. A value other than 0 must have a unit. */
     public Duration durationBetween(Duration min, Duration max, String key) {
         return read(
                 key,
-                "must be a duration between " + Durations.text(min) + " and " + Durations.text(max) + DURATION_FORM,
-                Section::durationOf,
+                "must be a duration between " + Durations.format(min) + " and " + Durations.format(max) + UNIT_HINT,
+                Section::parseDuration,
                 duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0);
     }
 
-    /** Reads a bounded duration as an advanced setting, whose default is {@code otherwise}. */
-    public Duration durationBetween(Duration min, Duration max, String key, Duration otherwise) {
-        return withDefault(key, otherwise).durationBetween(min, max, key);
+    /** Reads a bounded duration as an advanced setting, whose default is {@code fallback}. */
+    public Duration durationBetween(Duration min, Duration max, String key, Duration fallback) {
+        return withDefault(key, fallback).durationBetween(min, max, key);
     }
 
     /** Reads an integer within inclusive bounds. */
@@ -123,23 +123,23 @@ public final class Section {
                 number -> number >= min && number <= max);
     }
 
-    /** Reads a bounded integer as an advanced setting, whose default is {@code otherwise}. */
-    public int intBetween(int min, int max, String key, int otherwise) {
-        return withDefault(key, otherwise).intBetween(min, max, key);
+    /** Reads a bounded integer as an advanced setting, whose default is {@code fallback}. */
+    public int intBetween(int min, int max, String key, int fallback) {
+        return withDefault(key, fallback).intBetween(min, max, key);
     }
 
     /** Reads a size in bytes within inclusive bounds. The value may have a unit, as in {@code 4 MiB}. */
     public long bytesBetween(long min, long max, String key) {
         return read(
                 key,
-                "must be a size between " + size(min) + " and " + size(max),
-                value -> isNumber(value) ? numberOf(value).longValueExact() : value.getBytes(VALUE),
+                "must be a size between " + formatSize(min) + " and " + formatSize(max),
+                value -> isNumber(value) ? numberOf(value).longValueExact() : value.getBytes(WRAPPER_KEY),
                 bytes -> bytes >= min && bytes <= max);
     }
 
-    /** Reads a bounded size as an advanced setting, whose default is {@code otherwise}. */
-    public long bytesBetween(long min, long max, String key, long otherwise) {
-        return withDefault(key, otherwise).bytesBetween(min, max, key);
+    /** Reads a bounded size as an advanced setting, whose default is {@code fallback}. */
+    public long bytesBetween(long min, long max, String key, long fallback) {
+        return withDefault(key, fallback).bytesBetween(min, max, key);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class Section {
                         + " per second, such as 400mbit or 1.5gbit",
                 value -> isNumber(value)
                         ? numberOf(value).longValueExact()
-                        : BitRate.parse(value.getString(VALUE)).bitsPerSecond(),
+                        : BitRate.parse(value.getString(WRAPPER_KEY)).bitsPerSecond(),
                 bits -> bits >= min && bits <= max);
     }
 
@@ -163,28 +163,28 @@ public final class Section {
         return read(
                 key,
                 "must be a number between " + min + " and " + max,
-                value -> value.getDouble(VALUE),
+                value -> value.getDouble(WRAPPER_KEY),
                 number -> number >= min && number <= max);
     }
 
-    /** Reads a bounded number as an advanced setting, whose default is {@code otherwise}. */
-    public double doubleBetween(double min, double max, String key, double otherwise) {
-        return withDefault(key, otherwise).doubleBetween(min, max, key);
+    /** Reads a bounded number as an advanced setting, whose default is {@code fallback}. */
+    public double doubleBetween(double min, double max, String key, double fallback) {
+        return withDefault(key, fallback).doubleBetween(min, max, key);
     }
 
     /** Reads a non-blank string. */
     public String text(String key) {
-        return read(key, "must be a non-blank string", value -> value.getString(VALUE), text -> !text.isBlank());
+        return read(key, "must be a non-blank string", value -> value.getString(WRAPPER_KEY), text -> !text.isBlank());
     }
 
-    /** Reads a non-blank string as an advanced setting, whose default is {@code otherwise}. */
-    public String text(String key, String otherwise) {
-        return withDefault(key, otherwise).text(key);
+    /** Reads a non-blank string as an advanced setting, whose default is {@code fallback}. */
+    public String text(String key, String fallback) {
+        return withDefault(key, fallback).text(key);
     }
 
     /** Reads a string that may be empty. */
     public String optionalText(String key) {
-        return read(key, "must be a string", value -> value.getString(VALUE), text -> true);
+        return read(key, "must be a string", value -> value.getString(WRAPPER_KEY), text -> true);
     }
 
     /** Reads a file system path; empty if the value is the empty string. */
@@ -192,15 +192,15 @@ public final class Section {
         return read(
                 key,
                 "must be a path, or empty for none",
-                value -> Optional.of(value.getString(VALUE))
+                value -> Optional.of(value.getString(WRAPPER_KEY))
                         .filter(text -> !text.isEmpty())
                         .map(Path::of),
                 file -> true);
     }
 
     /** As {@link #optionalPath(String)}, for an advanced setting. */
-    public Optional<Path> optionalPath(String key, String otherwise) {
-        return withDefault(key, otherwise).optionalPath(key);
+    public Optional<Path> optionalPath(String key, String fallback) {
+        return withDefault(key, fallback).optionalPath(key);
     }
 
     /** Reads a list of strings, which may be empty. */
@@ -208,13 +208,13 @@ public final class Section {
         return List.copyOf(read(
                 key,
                 "must be a list of strings, such as [\"a\", \"b\"]",
-                value -> value.getStringList(VALUE),
+                value -> value.getStringList(WRAPPER_KEY),
                 texts -> true));
     }
 
-    /** Reads a list of strings as an advanced setting, whose default is {@code otherwise}. */
-    public List<String> texts(String key, List<String> otherwise) {
-        return withDefault(key, otherwise).texts(key);
+    /** Reads a list of strings as an advanced setting, whose default is {@code fallback}. */
+    public List<String> texts(String key, List<String> fallback) {
+        return withDefault(key, fallback).texts(key);
     }
 
     /**
@@ -223,7 +223,7 @@ public final class Section {
      */
     public SortedMap<String, String> textsByName(String key) {
         ConfigObject named =
-                read(key, "must be a section of named strings", value -> value.getObject(VALUE), texts -> true);
+                read(key, "must be a section of named strings", value -> value.getObject(WRAPPER_KEY), texts -> true);
         SortedMap<String, String> texts = new TreeMap<>();
         for (String name : named.keySet()) {
             texts.put(name, optionalText(key + "." + ConfigUtil.quoteString(name)));
@@ -239,7 +239,7 @@ public final class Section {
         ConfigObject named = read(
                 key,
                 "must be a section of named lists, such as { \"a.b\" = [c] }",
-                value -> value.getObject(VALUE),
+                value -> value.getObject(WRAPPER_KEY),
                 lists -> true);
         SortedMap<String, List<String>> lists = new TreeMap<>();
         for (Map.Entry<String, ConfigValue> entry : named.toConfig().entrySet()) {
@@ -247,7 +247,7 @@ public final class Section {
             String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             boolean isText = entry.getValue().valueType() == ConfigValueType.STRING;
             if (lists.put(name, isText ? List.of(text(below)) : texts(below)) != null) {
-                throw bad(key, "must name '" + name + "' once, but has it both with and without quotes");
+                throw invalid(key, "must name '" + name + "' once, but has it both with and without quotes");
             }
         }
         return lists;
@@ -255,17 +255,17 @@ public final class Section {
 
     /** Whether the key has a value. Intended for settings without a default. */
     public boolean has(String key) {
-        return root.hasPath(full(key));
+        return root.hasPath(fullPath(key));
     }
 
     /** Reads a boolean: {@code on}, {@code off}, {@code true}, {@code false}, {@code yes} or {@code no}. */
     public boolean flag(String key) {
-        return read(key, "must be on or off", value -> value.getBoolean(VALUE), flag -> true);
+        return read(key, "must be on or off", value -> value.getBoolean(WRAPPER_KEY), flag -> true);
     }
 
-    /** Reads a boolean as an advanced setting, whose default is {@code otherwise}. */
-    public boolean flag(String key, boolean otherwise) {
-        return withDefault(key, otherwise).flag(key);
+    /** Reads a boolean as an advanced setting, whose default is {@code fallback}. */
+    public boolean flag(String key, boolean fallback) {
+        return withDefault(key, fallback).flag(key);
     }
 
     /**
@@ -274,27 +274,30 @@ public final class Section {
      *
      * @param reason the allowed values, the actual value, and the remedy if it is not obvious
      */
-    public ConfigException bad(String key, String reason) {
+    public ConfigException invalid(String key, String reason) {
         ConfigValue value = find(key);
-        return value == null ? Refusal.of(full(key), reason) : Refusal.of(value.origin(), full(key), reason);
+        return value == null
+                ? SettingError.of(fullPath(key), reason)
+                : SettingError.of(value.origin(), fullPath(key), reason);
     }
 
-    /** As {@link #bad}, for a transient error that may resolve without a change to the configuration. */
+    /** As {@link #invalid}, for a transient error that may resolve without a change to the configuration. */
     public UnavailableSettingException unavailable(String key, String reason) {
-        return new UnavailableSettingException(String.valueOf(bad(key, reason).getMessage()));
+        return new UnavailableSettingException(
+                String.valueOf(invalid(key, reason).getMessage()));
     }
 
     private <T> T read(String key, String allowed, Function<Config, T> parser, Predicate<T> isAllowed) {
-        ConfigValue value = value(key, allowed);
+        ConfigValue value = requireValue(key, allowed);
 
         T read;
         try {
-            read = parser.apply(value.atKey(VALUE));
+            read = parser.apply(value.atKey(WRAPPER_KEY));
         } catch (ConfigException | ArithmeticException | IllegalArgumentException e) {
-            throw Refusal.of(value.origin(), full(key), reason(allowed, value), e);
+            throw SettingError.of(value.origin(), fullPath(key), reason(allowed, value), e);
         }
         if (!isAllowed.test(read)) {
-            throw Refusal.of(value.origin(), full(key), reason(allowed, value));
+            throw SettingError.of(value.origin(), fullPath(key), reason(allowed, value));
         }
         return read;
     }
@@ -304,25 +307,29 @@ public final class Section {
         // indicates a misread Windows path.
         boolean hasEscapedDrive =
                 value.unwrapped() instanceof String text && text.matches("(?s)[A-Za-z]:.*\\p{Cntrl}.*");
-        return allowed + ", was " + Refusal.shown(value) + (hasEscapedDrive ? "; " + WINDOWS_PATH_ADVICE : "");
+        return allowed + ", was " + SettingError.formatValue(value)
+                + (hasEscapedDrive ? "; " + WINDOWS_PATH_ADVICE : "");
     }
 
-    private ConfigValue value(String key, String allowed) {
+    private ConfigValue requireValue(String key, String allowed) {
         ConfigValue value = find(key);
         if (value == null) {
-            throw Refusal.of(full(key), allowed + ", but is not set");
+            throw SettingError.of(fullPath(key), allowed + ", but is not set");
         }
         return value;
     }
 
     /** Returns this section if the key is set, and otherwise a section that contains only the given default. */
     private Section withDefault(String key, Object value) {
-        String fullKey = full(key);
+        String fullKey = fullPath(key);
         advancedDefaults.accept(fullKey, value);
         Object configured = value instanceof Duration duration ? duration.toNanos() + "ns" : value;
         return find(key) != null
                 ? this
-                : at(ConfigValueFactory.fromAnyRef(configured, Refusal.DEFAULT).atPath(fullKey), path);
+                : at(
+                        ConfigValueFactory.fromAnyRef(configured, SettingError.DEFAULT_ORIGIN)
+                                .atPath(fullKey),
+                        path);
     }
 
     /**
@@ -330,7 +337,7 @@ public final class Section {
      * null as a value, and throws a {@link ConfigException} if it finds a value in place of an enclosing section.
      */
     private @Nullable ConfigValue find(String key) {
-        List<String> names = ConfigUtil.splitPath(full(key));
+        List<String> names = ConfigUtil.splitPath(fullPath(key));
         int last = names.size() - 1;
         ConfigObject object = root.root();
         for (int i = 0; i < last; i++) {
@@ -340,7 +347,8 @@ public final class Section {
             }
             if (!(next instanceof ConfigObject inner)) {
                 String section = ConfigUtil.joinPath(names.subList(0, i + 1));
-                throw Refusal.of(next.origin(), section, "must be a section in braces, was " + Refusal.shown(next));
+                throw SettingError.of(
+                        next.origin(), section, "must be a section in braces, was " + SettingError.formatValue(next));
             }
             object = inner;
         }
@@ -348,27 +356,27 @@ public final class Section {
     }
 
     private static boolean isNumber(Config value) {
-        return value.getValue(VALUE).valueType() == ConfigValueType.NUMBER;
+        return value.getValue(WRAPPER_KEY).valueType() == ConfigValueType.NUMBER;
     }
 
     /** Returns the exact number, whereas Typesafe Config's integer getters truncate fractions. */
     private static BigDecimal numberOf(Config value) {
-        return new BigDecimal(value.getString(VALUE).strip());
+        return new BigDecimal(value.getString(WRAPPER_KEY).strip());
     }
 
     /**
      * Parses a duration. Only 0 may omit the unit, because Typesafe Config reads a bare number as milliseconds while
      * users usually mean seconds.
      */
-    private static Duration durationOf(Config value) {
-        String text = value.getString(VALUE).strip();
+    private static Duration parseDuration(Config value) {
+        String text = value.getString(WRAPPER_KEY).strip();
         if (!text.isEmpty() && Character.isDigit(text.charAt(text.length() - 1)) && !text.equals("0")) {
             throw new IllegalArgumentException("no unit: " + text);
         }
-        return value.getDuration(VALUE);
+        return value.getDuration(WRAPPER_KEY);
     }
 
-    private static String size(long bytes) {
+    private static String formatSize(long bytes) {
         long amount = bytes;
         int unit = 0;
         while (amount != 0 && amount % 1024 == 0 && unit < SIZE_UNITS.size() - 1) {
@@ -379,7 +387,7 @@ public final class Section {
     }
 
     /** Returns the full path of a key, as it appears in error messages and configuration files. */
-    public String full(String key) {
+    public String fullPath(String key) {
         return path.isEmpty() ? key : path + "." + key;
     }
 }

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 public final class TextFile {
     /** Matches byte order marks, also in the middle of concatenated files, and the Ctrl-Z that Windows {@code copy} appends. */
-    private static final Pattern MARKS = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
+    private static final Pattern BOM_OR_CTRL_Z = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
 
     /** The CRLF or LF of an ASCII line, decoded as UTF-16LE. Real text has neither sequence. */
     private static final Pattern ASCII_LINE_END = Pattern.compile("\\u0A0D|[\\u2020-\\u7E7E][\\u0A20-\\u0A7E]");
@@ -62,7 +62,7 @@ public final class TextFile {
         int malformed = text.indexOf(REPLACEMENT);
         if (malformed >= 0) {
             long line = text.substring(0, malformed + 1).lines().count();
-            throw new CharConversionException("line " + line + " is not valid " + charset(bytes)
+            throw new CharConversionException("line " + line + " is not valid " + detectCharset(bytes)
                     + "; save the file as UTF-8 ('CSV UTF-8' in a spreadsheet), or convert it, for example"
                     + " with iconv -f WINDOWS-1252 -t UTF-8");
         }
@@ -71,7 +71,7 @@ public final class TextFile {
 
     /** Replaces malformed input instead of rejecting it. Use this only for PEM files, whose data is ASCII but whose comments may have any encoding. */
     public static String decodeLeniently(byte[] bytes) throws IOException {
-        Charset charset = charset(bytes);
+        Charset charset = detectCharset(bytes);
         String text = new String(bytes, charset);
         if (text.startsWith("PK\3\4")) {
             throw new CharConversionException(
@@ -85,11 +85,11 @@ public final class TextFile {
                         && ASCII_LINE_END.matcher(text).find())) {
             throw new CharConversionException("mixes encodings or is not text; save it as UTF-8");
         }
-        return MARKS.matcher(text).replaceAll("");
+        return BOM_OR_CTRL_Z.matcher(text).replaceAll("");
     }
 
     /** Returns the Unicode encoding that the first four bytes indicate, as Jackson determines it for JSON. */
-    public static Charset charset(byte[] bytes) throws IOException {
+    public static Charset detectCharset(byte[] bytes) throws IOException {
         // Padded, because an empty file from PowerShell is only a byte order mark.
         byte[] head = {' ', ' ', ' ', ' '};
         System.arraycopy(bytes, 0, head, 0, Math.min(bytes.length, head.length));

@@ -16,7 +16,7 @@ final class Backups {
     private final Stripe stripe;
     private final List<Integer> possibleParents;
     private final int[] backups;
-    private final boolean[] lost;
+    private final boolean[] isCutOff;
     private final int[] promisedSlots;
 
     Backups(Stripe stripe) {
@@ -26,7 +26,7 @@ final class Backups {
                 .toList();
         int bound = stripe.parents().length;
         backups = new int[bound];
-        lost = new boolean[bound];
+        isCutOff = new boolean[bound];
         promisedSlots = new int[bound];
     }
 
@@ -47,7 +47,7 @@ final class Backups {
         children.sort(Comparator.<Integer>comparingInt(child -> -stripe.subtreeSize(child))
                 .thenComparing(Comparator.naturalOrder()));
         if (!source) {
-            stripe.forEachWithin(parent, member -> lost[member] = true);
+            stripe.forEachInSubtree(parent, member -> isCutOff[member] = true);
             promisedSlots[stripe.parent(parent)]--;
         }
         for (int child : children) {
@@ -62,19 +62,19 @@ final class Backups {
         }
         Arrays.fill(promisedSlots, 0);
         if (!source) {
-            stripe.forEachWithin(parent, member -> lost[member] = false);
+            stripe.forEachInSubtree(parent, member -> isCutOff[member] = false);
         }
     }
 
-    private int bestBackup(int parent, int child, boolean withRoom) {
+    private int bestBackup(int parent, int child, boolean needsFreeSlot) {
         int bestBackup = NONE;
         for (int candidate : possibleParents) {
-            boolean survives = candidate != parent && !lost[candidate] && !stripe.isWithin(candidate, child);
-            boolean fits = !withRoom || stripe.spare(candidate) - promisedSlots[candidate] > 0;
+            boolean survives = candidate != parent && !isCutOff[candidate] && !stripe.isInSubtree(candidate, child);
+            boolean fits = !needsFreeSlot || stripe.freeSlots(candidate) - promisedSlots[candidate] > 0;
             if (survives
                     && fits
                     && (bestBackup == NONE
-                            || stripe.reachedNanos(child, candidate) < stripe.reachedNanos(child, bestBackup))) {
+                            || stripe.delayViaNanos(child, candidate) < stripe.delayViaNanos(child, bestBackup))) {
                 bestBackup = candidate;
             }
         }

@@ -21,7 +21,7 @@ final class ChangeBudget {
      *
      * @param edges the maximum number of changed edges, in addition to those that the caller has already changed
      */
-    static ChangeBudget since(Stripe before, int edges) {
+    static ChangeBudget relativeTo(Stripe before, int edges) {
         return new ChangeBudget(before.parents(), edges);
     }
 
@@ -30,7 +30,7 @@ final class ChangeBudget {
      * it returns to that parent, and otherwise 0.
      */
     int price(int member, int from, int to) {
-        return changed(member, to) - changed(member, from);
+        return changeCount(member, to) - changeCount(member, from);
     }
 
     boolean isLimited() {
@@ -47,7 +47,7 @@ final class ChangeBudget {
         }
     }
 
-    private int changed(int member, int parent) {
+    private int changeCount(int member, int parent) {
         boolean hadParent = member < parentsBefore.length && parentsBefore[member] != Forest.NONE;
         return hadParent && parentsBefore[member] != parent ? 1 : 0;
     }

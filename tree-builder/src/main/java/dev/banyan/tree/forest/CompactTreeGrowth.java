@@ -24,16 +24,16 @@ final class CompactTreeGrowth {
 
     private int withRoomCount;
     /** Unordered. */
-    private final int[] outside;
+    private final int[] unattached;
 
-    private int outsideCount;
+    private int unattachedCount;
     /**
-     * For each unattached node, its lowest delay from the source, which it gets through the parent in {@link #via}.
+     * For each unattached node, its lowest delay from the source, which it gets through the parent in {@link #bestParent}.
      * Once that parent is full, the value is only a lower bound.
      */
-    private final long[] soonestNanos;
+    private final long[] bestDelayNanos;
 
-    private final int[] via;
+    private final int[] bestParent;
 
     CompactTreeGrowth(DelayFunction delays, int nodes, int source, int fanOut) {
         this.delays = delays;
@@ -43,40 +43,40 @@ final class CompactTreeGrowth {
         delayNanos = new long[nodes];
         childCounts = new int[nodes];
         withRoom = new int[nodes];
-        outside = new int[nodes];
-        soonestNanos = new long[nodes];
-        via = new int[nodes];
+        unattached = new int[nodes];
+        bestDelayNanos = new long[nodes];
+        bestParent = new int[nodes];
         Arrays.fill(parents, CompactTree.NO_PARENT);
-        Arrays.fill(soonestNanos, Long.MAX_VALUE);
-        Arrays.fill(via, NONE);
+        Arrays.fill(bestDelayNanos, Long.MAX_VALUE);
+        Arrays.fill(bestParent, NONE);
         for (int node = 0; node < nodes; node++) {
             if (node != source) {
-                outside[outsideCount++] = node;
+                unattached[unattachedCount++] = node;
             }
         }
     }
 
     CompactTree grow() {
-        offer(source);
-        while (outsideCount > 0) {
-            int index = soonestIndex();
-            int node = outside[index];
-            if (isFull(via[node])) {
+        offerAsParent(source);
+        while (unattachedCount > 0) {
+            int index = indexOfLowestDelay();
+            int node = unattached[index];
+            if (isFull(bestParent[node])) {
                 chooseParentAgain(node);
             } else {
-                outside[index] = outside[--outsideCount];
-                attach(node, via[node]);
+                unattached[index] = unattached[--unattachedCount];
+                attach(node, bestParent[node]);
             }
         }
         return new CompactTree(source, parents, delayNanos);
     }
 
-    private int soonestIndex() {
+    private int indexOfLowestDelay() {
         int first = 0;
-        for (int index = 1; index < outsideCount; index++) {
-            long soonest = soonestNanos[outside[index]];
-            long least = soonestNanos[outside[first]];
-            if (soonest < least || (soonest == least && outside[index] < outside[first])) {
+        for (int index = 1; index < unattachedCount; index++) {
+            long soonest = bestDelayNanos[unattached[index]];
+            long least = bestDelayNanos[unattached[first]];
+            if (soonest < least || (soonest == least && unattached[index] < unattached[first])) {
                 first = index;
             }
         }
@@ -85,7 +85,7 @@ final class CompactTreeGrowth {
 
     private void attach(int node, int parent) {
         parents[node] = parent;
-        delayNanos[node] = soonestNanos[node];
+        delayNanos[node] = bestDelayNanos[node];
         if (++childCounts[parent] == fanOut) {
             int index = 0;
             while (withRoom[index] != parent) {
@@ -93,35 +93,35 @@ final class CompactTreeGrowth {
             }
             withRoom[index] = withRoom[--withRoomCount];
         }
-        offer(node);
+        offerAsParent(node);
     }
 
     /** Offers a newly attached node as a parent to all unattached nodes. */
-    private void offer(int parent) {
+    private void offerAsParent(int parent) {
         withRoom[withRoomCount++] = parent;
-        for (int index = 0; index < outsideCount; index++) {
-            consider(outside[index], parent);
+        for (int index = 0; index < unattachedCount; index++) {
+            considerParent(unattached[index], parent);
         }
     }
 
     private void chooseParentAgain(int node) {
-        soonestNanos[node] = Long.MAX_VALUE;
-        via[node] = NONE;
+        bestDelayNanos[node] = Long.MAX_VALUE;
+        bestParent[node] = NONE;
         for (int index = 0; index < withRoomCount; index++) {
-            consider(node, withRoom[index]);
+            considerParent(node, withRoom[index]);
         }
     }
 
-    private void consider(int node, int parent) {
+    private void considerParent(int node, int parent) {
         long delay = delays.oneWayNanos(parent, node);
         if (delay < 0 || delay > DELAY_NANOS_MAX) {
             throw new IllegalArgumentException("the delay from " + parent + " to " + node + " must be 0.."
                     + DELAY_NANOS_MAX + " ns, was " + delay);
         }
         long reached = delayNanos[parent] + delay;
-        if (reached < soonestNanos[node] || (reached == soonestNanos[node] && parent < via[node])) {
-            soonestNanos[node] = reached;
-            via[node] = parent;
+        if (reached < bestDelayNanos[node] || (reached == bestDelayNanos[node] && parent < bestParent[node])) {
+            bestDelayNanos[node] = reached;
+            bestParent[node] = parent;
         }
     }
 

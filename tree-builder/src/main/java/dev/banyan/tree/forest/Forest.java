@@ -43,7 +43,7 @@ public final class Forest {
         int[] homes = new Homes(roster, settings.stripes()).assign(delays);
         List<Stripe> stripes = new ArrayList<>();
         for (int s = 0; s < settings.stripes(); s++) {
-            Stripe stripe = new Stripe(delays, roster, rooms(roster, settings.stripes(), homes, s));
+            Stripe stripe = new Stripe(delays, roster, childLimitsIn(roster, settings.stripes(), homes, s));
             stripe.attachAll(roster.members().stream()
                     .filter(member -> member != roster.source())
                     .toList());
@@ -54,14 +54,14 @@ public final class Forest {
     }
 
     /**
-     * Plans incrementally for a changed roster, like {@link #keep}, or from scratch if that is impossible.
+     * Plans incrementally for a changed roster, like {@link #tryReplan}, or from scratch if that is impossible.
      *
      * @param delays must cover the members of both rosters
      * @param changed the new roster, which must have the same source
      * @throws IllegalArgumentException as for {@link #plan}, and if the source has changed
      */
     public Forest replan(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
-        return keep(delays, changed, settings).orElseGet(() -> plan(delays, changed, settings));
+        return tryReplan(delays, changed, settings).orElseGet(() -> plan(delays, changed, settings));
     }
 
     /**
@@ -74,13 +74,13 @@ public final class Forest {
      *     without children have been assigned other homes
      * @throws IllegalArgumentException as for {@link #replan}
      */
-    public Optional<Forest> keep(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
+    public Optional<Forest> tryReplan(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
         if (changed.source() != roster.source()) {
             throw new IllegalArgumentException("the source of a forest cannot change from " + roster.source() + " to "
                     + changed.source() + "; plan a new forest instead");
         }
         Homes assigner = new Homes(changed, settings.stripes());
-        Optional<int[]> kept = settings.stripes() == stripes.size() ? assigner.keep(this) : Optional.empty();
+        Optional<int[]> kept = settings.stripes() == stripes.size() ? assigner.reassign(this) : Optional.empty();
         if (kept.isEmpty()) {
             return Optional.empty();
         }
@@ -90,23 +90,23 @@ public final class Forest {
         List<Stripe> planned = new ArrayList<>();
         for (int s = 0; s < settings.stripes(); s++) {
             Stripe before = stripes.get(s);
-            Stripe stripe = new Stripe(delays, changed, rooms(changed, settings.stripes(), newHomes, s));
+            Stripe stripe = new Stripe(delays, changed, childLimitsIn(changed, settings.stripes(), newHomes, s));
             stripe.attachAll(stripe.copyEdgesFrom(before));
-            new StripeImprovement(stripe, ChangeBudget.since(before, changesPerStripe))
+            new StripeImprovement(stripe, ChangeBudget.relativeTo(before, changesPerStripe))
                     .run(settings.improvementRounds());
             planned.add(stripe);
         }
         return Optional.of(new Forest(changed, newHomes, planned));
     }
 
-    private static int[] rooms(ForestRoster roster, int stripes, int[] homes, int stripe) {
+    private static int[] childLimitsIn(ForestRoster roster, int stripes, int[] homes, int stripe) {
         int[] rooms = new int[roster.indexBound()];
         roster.childLimits().forEach((member, limit) -> {
             if (homes[member] == stripe) {
                 rooms[member] = limit;
             }
         });
-        rooms[roster.source()] = Homes.sourceShare(roster, stripes, stripe);
+        rooms[roster.source()] = Homes.sourceSlots(roster, stripes, stripe);
         return rooms;
     }
 
@@ -191,7 +191,7 @@ public final class Forest {
     }
 
     /** Returns the number of (stripe, member) pairs that exist in both forests with different parents. */
-    public int changedEdges(Forest before) {
+    public int countChangedEdges(Forest before) {
         int changed = 0;
         for (int s = 0; s < Math.min(stripeCount(), before.stripeCount()); s++) {
             for (int member : roster.members()) {

@@ -87,7 +87,7 @@ public record ForestRoster(int source, SortedMap<Integer, Integer> childLimits) 
     }
 
     /** Returns a member's maximum number of children across all stripes; 0 for a non-member. */
-    public int limit(int member) {
+    public int childLimitOf(int member) {
         return childLimits.getOrDefault(member, 0);
     }
 

@@ -14,7 +14,7 @@ public record ForestSettings(int stripes, int improvementRounds, double changeSh
      * The default number of stripes. With more stripes, a failed member interrupts a smaller part of the data. However,
      * each member has children in only one stripe, so each stripe then has fewer possible parents.
      */
-    public static final int STRIPES = 4;
+    public static final int DEFAULT_STRIPES = 4;
 
     /** The maximum number of stripes. */
     public static final int STRIPES_MAX = 64;
@@ -25,7 +25,7 @@ public record ForestSettings(int stripes, int improvementRounds, double changeSh
      * The defaults. The time per round is quadratic in the number of members. A larger change share keeps delays
      * shorter as members join and leave, but more members change their parents.
      */
-    public static final ForestSettings DEFAULTS = new ForestSettings(STRIPES, 20, 0.02);
+    public static final ForestSettings DEFAULTS = new ForestSettings(DEFAULT_STRIPES, 20, 0.02);
 
     public ForestSettings {
         if (stripes < 1 || stripes > STRIPES_MAX) {

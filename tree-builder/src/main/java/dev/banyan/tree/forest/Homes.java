@@ -16,7 +16,7 @@ final class Homes {
     private final int stripes;
     private final int slotsNeeded;
     private final int[] homes;
-    private final long[] rooms;
+    private final long[] slotsByStripe;
 
     /**
      * Starts with no homes assigned.
@@ -28,13 +28,13 @@ final class Homes {
         this.stripes = stripes;
         slotsNeeded = roster.size() - 1;
         homes = new int[roster.indexBound()];
-        rooms = new long[stripes];
-        requireRoom();
+        slotsByStripe = new long[stripes];
+        requireEnoughSlots();
         clear();
     }
 
-    private void requireRoom() {
-        int limit = roster.limit(roster.source());
+    private void requireEnoughSlots() {
+        int limit = roster.childLimitOf(roster.source());
         if (slotsNeeded > 0 && limit < stripes) {
             throw new IllegalArgumentException("the source needs a child in each of " + stripes
                     + " stripes, but its child limit is " + limit + "; raise the limit or plan fewer stripes");
@@ -52,13 +52,13 @@ final class Homes {
     private void clear() {
         Arrays.fill(homes, Forest.NONE);
         for (int stripe = 0; stripe < stripes; stripe++) {
-            rooms[stripe] = sourceShare(roster, stripes, stripe);
+            slotsByStripe[stripe] = sourceSlots(roster, stripes, stripe);
         }
     }
 
     /** Returns the source's slots in a stripe. They are divided evenly, and the remainder goes to the first stripes. */
-    static int sourceShare(ForestRoster roster, int stripes, int stripe) {
-        int limit = roster.limit(roster.source());
+    static int sourceSlots(ForestRoster roster, int stripes, int stripe) {
+        int limit = roster.childLimitOf(roster.source());
         return limit / stripes + (stripe < limit % stripes ? 1 : 0);
     }
 
@@ -82,7 +82,8 @@ final class Homes {
         int stripeLackingRoom = stripeLackingRoom();
         if (stripeLackingRoom != Forest.NONE) {
             throw new IllegalArgumentException("the child limits cannot be divided among " + stripes
-                    + " stripes: one stripe has room for only " + rooms[stripeLackingRoom] + " of " + slotsNeeded
+                    + " stripes: one stripe has room for only " + slotsByStripe[stripeLackingRoom] + " of "
+                    + slotsNeeded
                     + " members; raise the smallest limits or plan fewer stripes");
         }
         return homes;
@@ -90,12 +91,12 @@ final class Homes {
 
     private List<Integer> possibleParents() {
         return roster.members().stream()
-                .filter(member -> member != roster.source() && roster.limit(member) > 0)
+                .filter(member -> member != roster.source() && roster.childLimitOf(member) > 0)
                 .toList();
     }
 
     private static Comparator<Integer> nearestTo(int center, DelayFunction delays) {
-        return Comparator.<Integer>comparingLong(member -> Stripe.delay(delays, center, member))
+        return Comparator.<Integer>comparingLong(member -> Stripe.checkedDelay(delays, center, member))
                 .thenComparing(Comparator.naturalOrder());
     }
 
@@ -111,7 +112,7 @@ final class Homes {
             unassigned.remove(nearest);
             group.add(nearest);
         }
-        group.sort(Comparator.comparingInt(roster::limit).reversed());
+        group.sort(Comparator.comparingInt(roster::childLimitOf).reversed());
         return group;
     }
 
@@ -120,7 +121,7 @@ final class Homes {
         for (int i = 0; i < stripes; i++) {
             order.add((first + i) % stripes);
         }
-        order.sort(Comparator.comparingLong(stripe -> rooms[stripe]));
+        order.sort(Comparator.comparingLong(stripe -> slotsByStripe[stripe]));
         for (int i = 0; i < group.size(); i++) {
             setHome(group.get(i), order.get(i));
         }
@@ -129,7 +130,7 @@ final class Homes {
     private void assignByLimitAlone() {
         clear();
         List<Integer> members = new ArrayList<>(possibleParents());
-        members.sort(Comparator.comparingInt(roster::limit).reversed());
+        members.sort(Comparator.comparingInt(roster::childLimitOf).reversed());
         members.forEach(member -> setHome(member, stripeWithLeastRoom()));
     }
 
@@ -139,7 +140,7 @@ final class Homes {
      *
      * @return empty if a stripe still has too few slots
      */
-    Optional<int[]> keep(Forest before) {
+    Optional<int[]> reassign(Forest before) {
         List<Integer> homeless = new ArrayList<>();
         for (int member : possibleParents()) {
             int home = before.roster().contains(member) ? before.home(member) : Forest.NONE;
@@ -152,13 +153,13 @@ final class Homes {
         homeless.forEach(member -> setHome(member, stripeWithLeastRoom()));
         for (int member : possibleParents()) {
             int stripeWithLeastRoom = stripeWithLeastRoom();
-            if (rooms[stripeWithLeastRoom] >= slotsNeeded) {
+            if (slotsByStripe[stripeWithLeastRoom] >= slotsNeeded) {
                 break;
             }
             int home = homes[member];
             boolean childless = !before.roster().contains(member) || before.childCount(home, member) == 0;
-            if (childless && rooms[home] - roster.limit(member) >= slotsNeeded) {
-                rooms[home] -= roster.limit(member);
+            if (childless && slotsByStripe[home] - roster.childLimitOf(member) >= slotsNeeded) {
+                slotsByStripe[home] -= roster.childLimitOf(member);
                 setHome(member, stripeWithLeastRoom);
             }
         }
@@ -167,13 +168,13 @@ final class Homes {
 
     private void setHome(int member, int stripe) {
         homes[member] = stripe;
-        rooms[stripe] += roster.limit(member);
+        slotsByStripe[stripe] += roster.childLimitOf(member);
     }
 
     private int stripeWithLeastRoom() {
         int stripeWithLeastRoom = 0;
         for (int stripe = 1; stripe < stripes; stripe++) {
-            if (rooms[stripe] < rooms[stripeWithLeastRoom]) {
+            if (slotsByStripe[stripe] < slotsByStripe[stripeWithLeastRoom]) {
                 stripeWithLeastRoom = stripe;
             }
         }
@@ -182,6 +183,6 @@ final class Homes {
 
     private int stripeLackingRoom() {
         int stripeWithLeastRoom = stripeWithLeastRoom();
-        return rooms[stripeWithLeastRoom] < slotsNeeded ? stripeWithLeastRoom : Forest.NONE;
+        return slotsByStripe[stripeWithLeastRoom] < slotsNeeded ? stripeWithLeastRoom : Forest.NONE;
     }
 }

@@ -16,7 +16,7 @@ final class Stripe {
     /** One minute. No network path is that slow, so a larger delay indicates a wrong unit. */
     private static final long DELAY_NANOS_MAX = 60_000_000_000L;
 
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private final DelayFunction delays;
     private final int source;
@@ -56,7 +56,7 @@ final class Stripe {
     }
 
     /** Returns the delay between two members, after checking its range. */
-    static long delay(DelayFunction delays, int from, int to) {
+    static long checkedDelay(DelayFunction delays, int from, int to) {
         long delay = delays.oneWayNanos(from, to);
         if (delay < 0 || delay > DELAY_NANOS_MAX) {
             throw new IllegalArgumentException(
@@ -94,7 +94,7 @@ final class Stripe {
         return rooms[member];
     }
 
-    int spare(int member) {
+    int freeSlots(int member) {
         return rooms[member] - childCounts[member];
     }
 
@@ -111,11 +111,11 @@ final class Stripe {
     }
 
     /** Returns the delay from the source that the member would have below the given parent. */
-    long reachedNanos(int member, int parent) {
-        return delayNanos[parent] + delay(delays, parent, member);
+    long delayViaNanos(int member, int parent) {
+        return delayNanos[parent] + checkedDelay(delays, parent, member);
     }
 
-    boolean isWithin(int member, int top) {
+    boolean isInSubtree(int member, int top) {
         if (subtreeSizes[top] == 1) {
             return member == top;
         }
@@ -128,7 +128,7 @@ final class Stripe {
 
     /** Returns how much moving the member below {@code parent} would change the sum of its subtree's squared delays, in ms². */
     double costOfMove(int member, int parent) {
-        double shift = (reachedNanos(member, parent) - delayNanos[member]) / MILLI_NANOS;
+        double shift = (delayViaNanos(member, parent) - delayNanos[member]) / NANOS_PER_MILLI;
         return shift * (2 * subtreeDelaySumMillis[member] + subtreeSizes[member] * shift);
     }
 
@@ -145,15 +145,15 @@ final class Stripe {
     }
 
     /** Visits the subtree of {@code top} in pre-order. */
-    void forEachWithin(int top, IntConsumer visitor) {
+    void forEachInSubtree(int top, IntConsumer visitor) {
         int at = top;
         while (at != NONE) {
             visitor.accept(at);
-            at = firstChildren[at] != NONE ? firstChildren[at] : afterSubtree(at, top);
+            at = firstChildren[at] != NONE ? firstChildren[at] : nextAfterSubtree(at, top);
         }
     }
 
-    private int afterSubtree(int member, int top) {
+    private int nextAfterSubtree(int member, int top) {
         int at = member;
         while (at != top && nextSiblings[at] == NONE) {
             at = parents[at];
@@ -162,10 +162,10 @@ final class Stripe {
     }
 
     void attach(int member, int parent) {
-        long shift = reachedNanos(member, parent) - delayNanos[member];
-        forEachWithin(member, below -> {
+        long shift = delayViaNanos(member, parent) - delayNanos[member];
+        forEachInSubtree(member, below -> {
             delayNanos[below] += shift;
-            subtreeDelaySumMillis[below] += shift / MILLI_NANOS * subtreeSizes[below];
+            subtreeDelaySumMillis[below] += shift / NANOS_PER_MILLI * subtreeSizes[below];
         });
         parents[member] = parent;
         childCounts[parent]++;
@@ -217,7 +217,7 @@ final class Stripe {
         largestFirst.sort(Comparator.comparingInt(member -> -before.subtreeSizeOrZero(member)));
         for (int member : largestFirst) {
             int parent = before.parentOrNone(member);
-            if (parent != NONE && parent < isMember.length && isMember[parent] && spare(parent) > 0) {
+            if (parent != NONE && parent < isMember.length && isMember[parent] && freeSlots(parent) > 0) {
                 attach(member, parent);
             } else if (member != source) {
                 tops.add(member);

@@ -16,63 +16,64 @@ final class StripeGrowth {
 
     private final Stripe stripe;
     /** The roots of the pieces to attach in the current phase, unordered. */
-    private final List<Integer> outside = new ArrayList<>();
+    private final List<Integer> unattached = new ArrayList<>();
 
     private final List<Integer> secondPhase = new ArrayList<>();
     /** The members of the source's tree that have a free slot. Members that have become full are removed lazily. */
     private List<Integer> withRoom = new ArrayList<>();
 
-    private final long[] soonestNanos;
-    private final int[] via;
+    private final long[] bestDelayNanos;
+    private final int[] bestParent;
 
     StripeGrowth(Stripe stripe, int indexBound) {
         this.stripe = stripe;
-        soonestNanos = new long[indexBound];
-        via = new int[indexBound];
+        bestDelayNanos = new long[indexBound];
+        bestParent = new int[indexBound];
     }
 
     void attach(List<Integer> tops) {
         for (int top : tops) {
-            (spareWithin(top) > 0 ? outside : secondPhase).add(top);
+            (freeSlotsInSubtree(top) > 0 ? unattached : secondPhase).add(top);
         }
-        Arrays.fill(soonestNanos, Long.MAX_VALUE);
-        Arrays.fill(via, NONE);
-        offer(stripe.source());
-        attachOutside();
-        outside.addAll(secondPhase);
-        outside.forEach(this::chooseParentAgain);
-        attachOutside();
+        Arrays.fill(bestDelayNanos, Long.MAX_VALUE);
+        Arrays.fill(bestParent, NONE);
+        offerAsParents(stripe.source());
+        attachRemaining();
+        unattached.addAll(secondPhase);
+        unattached.forEach(this::chooseParentAgain);
+        attachRemaining();
     }
 
-    private int spareWithin(int top) {
+    private int freeSlotsInSubtree(int top) {
         int[] spare = new int[1];
-        stripe.forEachWithin(top, member -> spare[0] += stripe.spare(member));
+        stripe.forEachInSubtree(top, member -> spare[0] += stripe.freeSlots(member));
         return spare[0];
     }
 
-    private void attachOutside() {
-        while (!outside.isEmpty()) {
-            int index = soonestIndex();
-            int top = outside.get(index);
-            if (via[top] == NONE) {
+    private void attachRemaining() {
+        while (!unattached.isEmpty()) {
+            int index = indexOfLowestDelay();
+            int top = unattached.get(index);
+            if (bestParent[top] == NONE) {
                 makeRoom(top);
-            } else if (stripe.spare(via[top]) <= 0) {
+            } else if (stripe.freeSlots(bestParent[top]) <= 0) {
                 chooseParentAgain(top);
             } else {
-                outside.set(index, outside.get(outside.size() - 1));
-                outside.remove(outside.size() - 1);
-                stripe.attach(top, via[top]);
-                offer(top);
+                unattached.set(index, unattached.get(unattached.size() - 1));
+                unattached.remove(unattached.size() - 1);
+                stripe.attach(top, bestParent[top]);
+                offerAsParents(top);
             }
         }
     }
 
-    private int soonestIndex() {
+    private int indexOfLowestDelay() {
         int first = 0;
-        for (int index = 1; index < outside.size(); index++) {
-            int top = outside.get(index);
-            int best = outside.get(first);
-            if (soonestNanos[top] < soonestNanos[best] || (soonestNanos[top] == soonestNanos[best] && top < best)) {
+        for (int index = 1; index < unattached.size(); index++) {
+            int top = unattached.get(index);
+            int best = unattached.get(first);
+            if (bestDelayNanos[top] < bestDelayNanos[best]
+                    || (bestDelayNanos[top] == bestDelayNanos[best] && top < best)) {
                 first = index;
             }
         }
@@ -80,28 +81,28 @@ final class StripeGrowth {
     }
 
     /** Offers the members of a newly attached piece as parents to the unattached pieces. */
-    private void offer(int top) {
-        stripe.forEachWithin(top, member -> {
-            if (stripe.spare(member) > 0) {
+    private void offerAsParents(int top) {
+        stripe.forEachInSubtree(top, member -> {
+            if (stripe.freeSlots(member) > 0) {
                 withRoom.add(member);
-                outside.forEach(other -> consider(other, member));
+                unattached.forEach(other -> considerParent(other, member));
             }
         });
     }
 
     private void chooseParentAgain(int top) {
         withRoom = new ArrayList<>(
-                withRoom.stream().filter(member -> stripe.spare(member) > 0).toList());
-        soonestNanos[top] = Long.MAX_VALUE;
-        via[top] = NONE;
-        withRoom.forEach(member -> consider(top, member));
+                withRoom.stream().filter(member -> stripe.freeSlots(member) > 0).toList());
+        bestDelayNanos[top] = Long.MAX_VALUE;
+        bestParent[top] = NONE;
+        withRoom.forEach(member -> considerParent(top, member));
     }
 
-    private void consider(int top, int parent) {
-        long reached = stripe.reachedNanos(top, parent);
-        if (reached < soonestNanos[top] || (reached == soonestNanos[top] && parent < via[top])) {
-            soonestNanos[top] = reached;
-            via[top] = parent;
+    private void considerParent(int top, int parent) {
+        long reached = stripe.delayViaNanos(top, parent);
+        if (reached < bestDelayNanos[top] || (reached == bestDelayNanos[top] && parent < bestParent[top])) {
+            bestDelayNanos[top] = reached;
+            bestParent[top] = parent;
         }
     }
 
@@ -114,21 +115,21 @@ final class StripeGrowth {
         for (int member : stripe.members()) {
             boolean leaf = member != stripe.source()
                     && stripe.childCount(member) == 0
-                    && stripe.isWithin(member, stripe.source());
+                    && stripe.isInSubtree(member, stripe.source());
             if (leaf
                     && (best == NONE
-                            || stripe.reachedNanos(top, stripe.parent(member))
-                                    < stripe.reachedNanos(top, stripe.parent(best)))) {
+                            || stripe.delayViaNanos(top, stripe.parent(member))
+                                    < stripe.delayViaNanos(top, stripe.parent(best)))) {
                 best = member;
             }
         }
-        if (best == NONE || spareWithin(top) <= 0) {
+        if (best == NONE || freeSlotsInSubtree(top) <= 0) {
             throw new IllegalStateException("no room for member " + top + " although the room was counted before");
         }
         int parent = stripe.parent(best);
         stripe.detach(best);
         secondPhase.add(best);
-        via[top] = parent;
-        soonestNanos[top] = Long.MIN_VALUE;
+        bestParent[top] = parent;
+        bestDelayNanos[top] = Long.MIN_VALUE;
     }
 }

@@ -37,18 +37,18 @@ final class StripeImprovement {
      * @param rounds the maximum number of passes over all members in the first step, and again in the last
      */
     void run(int rounds) {
-        improveWithoutBudget(rounds);
+        applyFreeChanges(rounds);
         boolean improved = rounds > 0;
         while (improved && budget.isLimited() && budget.allows(1)) {
             resetBest();
-            stripe.members().forEach(member -> evaluate(member, true));
+            stripe.members().forEach(member -> evaluateMoves(member, true));
             improved = bestMember != NONE;
             applyBest();
         }
-        improveWithoutBudget(rounds);
+        applyFreeChanges(rounds);
     }
 
-    private void improveWithoutBudget(int rounds) {
+    private void applyFreeChanges(int rounds) {
         boolean improved = true;
         for (int round = 0; round < rounds && improved; round++) {
             improved = false;
@@ -56,7 +56,7 @@ final class StripeImprovement {
             farthestFirst.sort(Comparator.comparingLong(member -> -stripe.delayNanos(member)));
             for (int member : farthestFirst) {
                 resetBest();
-                evaluate(member, false);
+                evaluateMoves(member, false);
                 improved |= bestMember != NONE;
                 applyBest();
             }
@@ -73,16 +73,16 @@ final class StripeImprovement {
      *
      * @param mayUseBudget whether the change may use some of the budget
      */
-    private void evaluate(int member, boolean mayUseBudget) {
+    private void evaluateMoves(int member, boolean mayUseBudget) {
         int parent = stripe.parent(member);
         for (int newParent : possibleParents) {
-            if (member == stripe.source() || newParent == parent || stripe.isWithin(newParent, member)) {
+            if (member == stripe.source() || newParent == parent || stripe.isInSubtree(newParent, member)) {
                 continue;
             }
             int price = budget.price(member, parent, newParent);
             double cost = stripe.costOfMove(member, newParent);
-            if (stripe.spare(newParent) > 0) {
-                consider(member, newParent, NONE, cost, price, mayUseBudget);
+            if (stripe.freeSlots(newParent) > 0) {
+                keepIfBest(member, newParent, NONE, cost, price, mayUseBudget);
             } else if (cost < bestCost) {
                 // A swap with a child of a full parent usually increases that child's delay, so consider it only if the
                 // member's move alone beats the best change so far.
@@ -93,14 +93,15 @@ final class StripeImprovement {
     }
 
     private void considerSwap(int member, int newParent, int child, double cost, int price, boolean mayUseBudget) {
-        if (!stripe.isWithin(member, child)) {
+        if (!stripe.isInSubtree(member, child)) {
             int parent = stripe.parent(member);
             double together = cost + stripe.costOfMove(child, parent);
-            consider(member, newParent, child, together, price + budget.price(child, newParent, parent), mayUseBudget);
+            keepIfBest(
+                    member, newParent, child, together, price + budget.price(child, newParent, parent), mayUseBudget);
         }
     }
 
-    private void consider(int member, int parent, int swapPartner, double cost, int price, boolean mayUseBudget) {
+    private void keepIfBest(int member, int parent, int swapPartner, double cost, int price, boolean mayUseBudget) {
         double perChange = cost / Math.max(1, price);
         if (perChange < bestCost && (mayUseBudget ? budget.allows(price) : price <= 0)) {
             bestCost = perChange;

@@ -13,7 +13,7 @@ public record City(String name, String country, double latitude, double longitud
     /** The speed of light in fibre, which has a refractive index of about 1.5. */
     private static final double KM_PER_MILLI = 200.0;
     /** Cables are longer than great circles by this factor. */
-    private static final double DETOUR = 1.4;
+    private static final double DETOUR_FACTOR = 1.4;
     /** The delay that the two hosts' access links together add to a round trip. */
     private static final double ACCESS_RTT_MILLIS = 1.0;
 
@@ -44,8 +44,8 @@ public record City(String name, String country, double latitude, double longitud
      * distance in each direction, plus 1 ms for the two access links. Real routes are often longer and never much
      * shorter.
      */
-    public long guessRttNanos(City other) {
-        double millis = 2 * distanceKm(other) / KM_PER_MILLI * DETOUR + ACCESS_RTT_MILLIS;
+    public long estimateRttNanos(City other) {
+        double millis = 2 * distanceKm(other) / KM_PER_MILLI * DETOUR_FACTOR + ACCESS_RTT_MILLIS;
         return (long) (millis * 1e6);
     }
 }

@@ -26,8 +26,8 @@ public final class CityTable {
     }
 
     /** Returns the built-in table, whose coordinates are accurate to about a kilometre. */
-    public static CityTable standard() {
-        return Standard.TABLE;
+    public static CityTable builtIn() {
+        return BuiltInHolder.TABLE;
     }
 
     /**
@@ -73,7 +73,7 @@ public final class CityTable {
         long[] rttNanos = new long[size * size];
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < i; j++) {
-                long rtt = cities.get(i).guessRttNanos(cities.get(j));
+                long rtt = cities.get(i).estimateRttNanos(cities.get(j));
                 rttNanos[i * size + j] = rtt;
                 rttNanos[j * size + i] = rtt;
             }
@@ -96,7 +96,7 @@ public final class CityTable {
     }
 
     /** Loads the resource on first use. */
-    private static final class Standard {
+    private static final class BuiltInHolder {
         private static final CityTable TABLE = parse(RESOURCE, lines());
 
         private static List<String> lines() {

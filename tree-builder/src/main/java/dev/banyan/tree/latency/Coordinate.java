@@ -18,8 +18,8 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
     /** The maximum number of dimensions, which bounds the message size. */
     public static final int DIMENSIONS_MAX = 16;
 
-    private static final double SECOND_NANOS = 1e9;
-    private static final int OTHER_FLOATS = 3;
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final int SCALAR_COMPONENTS = 3;
 
     public Coordinate {
         seconds = Point.copyOf(seconds);
@@ -41,7 +41,7 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
 
     /** Returns the coordinate of a node whose position is unknown: the origin, with the maximum error. */
     public static Coordinate unknown() {
-        return origin(Vivaldi.DIMENSIONS, Vivaldi.HEIGHT_MIN.toNanos() / SECOND_NANOS, Vivaldi.ERROR_MAX);
+        return origin(Vivaldi.DIMENSIONS, Vivaldi.HEIGHT_MIN.toNanos() / NANOS_PER_SECOND, Vivaldi.ERROR_MAX);
     }
 
     /**
@@ -50,17 +50,17 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
      * @throws IllegalArgumentException if the coordinates differ in their number of dimensions
      */
     public long rttNanos(Coordinate other) {
-        return Math.round(rttSeconds(other) * SECOND_NANOS);
+        return Math.round(rttSeconds(other) * NANOS_PER_SECOND);
     }
 
     /** Returns the predicted round-trip time, including both adjustments if the result stays positive. */
     double rttSeconds(Coordinate other) {
-        double raw = rawSeconds(other);
+        double raw = unadjustedRttSeconds(other);
         double adjusted = raw + adjustmentSeconds + other.adjustmentSeconds;
         return adjusted > 0 ? adjusted : raw;
     }
 
-    double rawSeconds(Coordinate other) {
+    double unadjustedRttSeconds(Coordinate other) {
         if (seconds.size() != other.seconds.size()) {
             throw new IllegalArgumentException("coordinates must have the same number of dimensions, had "
                     + seconds.size() + " and " + other.seconds.size());
@@ -70,6 +70,6 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
 
     /** Returns the encoded size in bytes. */
     public int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(seconds.size()) + WireBytes.FLOAT * (seconds.size() + OTHER_FLOATS);
+        return WireBytes.RECORD + WireBytes.of(seconds.size()) + WireBytes.FLOAT * (seconds.size() + SCALAR_COMPONENTS);
     }
 }

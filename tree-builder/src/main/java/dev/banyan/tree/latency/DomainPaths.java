@@ -40,7 +40,7 @@ final class DomainPaths {
             addLink(edge.b(), edge.a(), edge.delayNanos(), firstLink + 2 * i + 1);
         }
         for (int via = 0; via < size; via++) {
-            shorten(via);
+            relaxThrough(via);
         }
     }
 
@@ -51,7 +51,7 @@ final class DomainPaths {
     }
 
     /** One step of Floyd's algorithm (1962): reroutes each path through the given router if that shortens it. */
-    private void shorten(int via) {
+    private void relaxThrough(int via) {
         for (int from = 0; from < size; from++) {
             if (nextHop[cell(from, via)] == NONE || from == via) {
                 continue;

@@ -5,31 +5,31 @@ import java.time.Duration;
 /**
  * A timeout multiplier that adapts to false alarms of a failure detector. A neighbour that responds after it was
  * considered lost needs a longer timeout, as is common on machines that are short of CPU time. Each false alarm doubles
- * the multiplier, up to {@value #MOST}, and a minute without a false alarm resets it. Not thread-safe.
+ * the multiplier, up to {@value #FACTOR_MAX}, and a minute without a false alarm resets it. Not thread-safe.
  */
 public final class FalseAlarms {
     /** The maximum of {@link #factor}. */
-    public static final int MOST = 4;
+    public static final int FACTOR_MAX = 4;
 
-    static final Duration REMEMBERED = Duration.ofMinutes(1);
+    static final Duration RESET_AFTER = Duration.ofMinutes(1);
 
     private int factor = 1;
     private long lastNanos;
 
     /** Records a false alarm. */
     public void add(long nowNanos) {
-        factor = Math.min(MOST, 2 * factor);
+        factor = Math.min(FACTOR_MAX, 2 * factor);
         lastNanos = nowNanos;
     }
 
     /** Resets the multiplier if a minute has passed since the last false alarm. Call this periodically, with a monotonic time. */
-    public void forget(long nowNanos) {
-        if (factor > 1 && nowNanos - lastNanos >= REMEMBERED.toNanos()) {
+    public void resetIfQuiet(long nowNanos) {
+        if (factor > 1 && nowNanos - lastNanos >= RESET_AFTER.toNanos()) {
             factor = 1;
         }
     }
 
-    /** Returns the timeout multiplier; 1 to {@value #MOST}. */
+    /** Returns the timeout multiplier; 1 to {@value #FACTOR_MAX}. */
     public int factor() {
         return factor;
     }

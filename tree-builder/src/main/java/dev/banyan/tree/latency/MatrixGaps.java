@@ -27,13 +27,13 @@ final class MatrixGaps {
 
     /** Fills each gap with the shortest detour through one point, or else the median. Returns the number of gaps. */
     static int fill(long[] symmetric, int size) {
-        long[] given = symmetric.clone();
+        long[] original = symmetric.clone();
         int filledCount = 0;
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < i; j++) {
-                if (given[i * size + j] == LatencyMatrix.MISSING) {
-                    long detour = shortestDetour(given, size, i, j);
-                    long value = detour == LatencyMatrix.MISSING ? median(given, size) : detour;
+                if (original[i * size + j] == LatencyMatrix.MISSING) {
+                    long detour = shortestDetour(original, size, i, j);
+                    long value = detour == LatencyMatrix.MISSING ? median(original, size) : detour;
                     symmetric[i * size + j] = value;
                     symmetric[j * size + i] = value;
                     filledCount++;
@@ -43,11 +43,11 @@ final class MatrixGaps {
         return filledCount;
     }
 
-    private static long shortestDetour(long[] given, int size, int i, int j) {
+    private static long shortestDetour(long[] original, int size, int i, int j) {
         long shortest = LatencyMatrix.MISSING;
         for (int via = 0; via < size; via++) {
-            long first = given[i * size + via];
-            long second = given[via * size + j];
+            long first = original[i * size + via];
+            long second = original[via * size + j];
             boolean isDetour =
                     via != i && via != j && first != LatencyMatrix.MISSING && second != LatencyMatrix.MISSING;
             if (isDetour && (shortest == LatencyMatrix.MISSING || first + second < shortest)) {
@@ -57,13 +57,13 @@ final class MatrixGaps {
         return shortest;
     }
 
-    private static long median(long[] given, int size) {
+    private static long median(long[] original, int size) {
         long[] values = new long[size * (size - 1) / 2];
         int count = 0;
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < i; j++) {
-                if (given[i * size + j] != LatencyMatrix.MISSING) {
-                    values[count++] = given[i * size + j];
+                if (original[i * size + j] != LatencyMatrix.MISSING) {
+                    values[count++] = original[i * size + j];
                 }
             }
         }

@@ -36,14 +36,14 @@ final class PlacedTopology implements Topology {
     }
 
     /** Assigns members to points randomly. */
-    static PlacedTopology drawn(LatencyMatrix matrix, int members, long seed) {
+    static PlacedTopology atRandomPoints(LatencyMatrix matrix, int members, long seed) {
         requireMembers(members);
         RandomGenerator random = new SplittableRandom(seed);
         return atPoints(matrix, drawPoints(matrix.size(), members, random), random);
     }
 
     /** Assigns members to points round-robin, in the order of the matrix. */
-    static PlacedTopology inOrder(LatencyMatrix matrix, int members, long seed) {
+    static PlacedTopology roundRobin(LatencyMatrix matrix, int members, long seed) {
         requireMembers(members);
         int[] points = new int[members];
         for (int i = 0; i < members; i++) {
@@ -75,7 +75,7 @@ final class PlacedTopology implements Topology {
     }
 
     @Override
-    public String place(int member) {
+    public String locationName(int member) {
         return matrix.names().get(points[member]);
     }
 

@@ -50,10 +50,10 @@ final class Point extends AbstractList<Float> implements RandomAccess {
         return Math.sqrt(squares);
     }
 
-    /** Whether the absolute value of every component is at most {@code most}; false if a component is NaN. */
-    boolean isWithin(double most) {
+    /** Whether the absolute value of every component is at most {@code limit}; false if a component is NaN. */
+    boolean isWithin(double limit) {
         for (float value : seconds) {
-            if (!(Math.abs(value) <= most)) {
+            if (!(Math.abs(value) <= limit)) {
                 return false;
             }
         }

@@ -41,7 +41,7 @@ public final class RttEstimate {
             minNanos = rttNanos;
             return;
         }
-        makeRoom();
+        growBuffer();
         boolean evictsMinimum = count == window && samples[next] == minNanos;
         samples[next] = rttNanos;
         next = next + 1 == window ? 0 : next + 1;
@@ -49,11 +49,11 @@ public final class RttEstimate {
         if (rttNanos <= minNanos) {
             minNanos = rttNanos;
         } else if (evictsMinimum) {
-            minNanos = least();
+            minNanos = smallestSample();
         }
     }
 
-    private void makeRoom() {
+    private void growBuffer() {
         if (samples.length == 0) {
             samples = new long[Math.min(window, 2)];
             samples[0] = minNanos;
@@ -62,7 +62,7 @@ public final class RttEstimate {
         }
     }
 
-    private long least() {
+    private long smallestSample() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < count; i++) {
             least = Math.min(least, samples[i]);

@@ -9,7 +9,7 @@ public interface Topology {
     int size();
 
     /** Returns the display name of the member's location, which several members may share. */
-    String place(int member);
+    String locationName(int member);
 
     /** Returns the one-way delay between two members in nanoseconds; symmetric, and 0 from a member to itself. */
     long oneWayNanos(int from, int to);
@@ -25,7 +25,7 @@ public interface Topology {
      * @see CityTable
      */
     static Topology cities(int members, long seed) {
-        return PlacedTopology.drawn(CityTable.standard().toMatrix(), members, seed);
+        return PlacedTopology.atRandomPoints(CityTable.builtIn().toMatrix(), members, seed);
     }
 
     /**
@@ -35,6 +35,6 @@ public interface Topology {
      * @param seed seeds those random delays
      */
     static Topology ofMatrix(LatencyMatrix matrix, int members, long seed) {
-        return PlacedTopology.inOrder(matrix, members, seed);
+        return PlacedTopology.roundRobin(matrix, members, seed);
     }
 }

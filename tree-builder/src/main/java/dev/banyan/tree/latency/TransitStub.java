@@ -32,16 +32,16 @@ public final class TransitStub implements Topology {
     private static final int ACCESS_NANOS = 250_000;
 
     /** A range from which delays are drawn uniformly, for distances within a town, a country or the world. */
-    private record Delays(int leastNanos, int mostNanos) {
+    private record DelayRange(int leastNanos, int mostNanos) {
         int draw(RandomGenerator random) {
             return random.nextInt(leastNanos, mostNanos);
         }
     }
 
-    private static final Delays IN_STUB = new Delays(500_000, 5_000_000);
-    private static final Delays TO_STUB = new Delays(1_000_000, 10_000_000);
-    private static final Delays IN_TRANSIT = new Delays(5_000_000, 20_000_000);
-    private static final Delays BETWEEN_TRANSITS = new Delays(10_000_000, 50_000_000);
+    private static final DelayRange IN_STUB = new DelayRange(500_000, 5_000_000);
+    private static final DelayRange TO_STUB = new DelayRange(1_000_000, 10_000_000);
+    private static final DelayRange IN_TRANSIT = new DelayRange(5_000_000, 20_000_000);
+    private static final DelayRange BETWEEN_TRANSITS = new DelayRange(10_000_000, 50_000_000);
 
     /**
      * A stub domain. The link with the number {@code linkOut} leads from the stub's router {@code gateway}, counted
@@ -124,7 +124,7 @@ public final class TransitStub implements Topology {
     }
 
     /** Generates a random spanning tree, and adds random edges until the graph has the average degree {@link #DEGREE} or is complete. */
-    private static List<DomainPaths.Edge> randomConnectedGraph(int size, Delays delays, RandomGenerator random) {
+    private static List<DomainPaths.Edge> randomConnectedGraph(int size, DelayRange delays, RandomGenerator random) {
         List<DomainPaths.Edge> edges = new ArrayList<>();
         boolean[] linked = new boolean[size * size];
         for (int i = 1; i < size; i++) {
@@ -151,7 +151,7 @@ public final class TransitStub implements Topology {
     }
 
     @Override
-    public String place(int member) {
+    public String locationName(int member) {
         return "router " + routerOfMember[member];
     }
 
@@ -161,13 +161,13 @@ public final class TransitStub implements Topology {
         if (from == to) {
             return 0;
         }
-        Stub a = stub(from);
-        Stub b = stub(to);
+        Stub a = stubOf(from);
+        Stub b = stubOf(to);
         long access = 2 * ACCESS_NANOS;
         if (a == b) {
             return access + a.paths().delayNanos(routerIndexInStub(a, from), routerIndexInStub(a, to));
         }
-        return access + toTransit(a, from) + transit.delayNanos(a.transit(), b.transit()) + toTransit(b, to);
+        return access + nanosToTransit(a, from) + transit.delayNanos(a.transit(), b.transit()) + nanosToTransit(b, to);
     }
 
     /**
@@ -182,8 +182,8 @@ public final class TransitStub implements Topology {
     /** Visits the links between routers on the path between two members, in order. */
     @SuppressWarnings("ReferenceEquality") // there is one object per stub domain
     public void forEachLink(int from, int to, IntConsumer visitor) {
-        Stub a = stub(from);
-        Stub b = stub(to);
+        Stub a = stubOf(from);
+        Stub b = stubOf(to);
         if (a == b) {
             a.paths().forEachLink(routerIndexInStub(a, from), routerIndexInStub(a, to), visitor);
             return;
@@ -195,11 +195,11 @@ public final class TransitStub implements Topology {
         b.paths().forEachLink(b.gateway(), routerIndexInStub(b, to), visitor);
     }
 
-    private long toTransit(Stub stub, int member) {
+    private long nanosToTransit(Stub stub, int member) {
         return (long) stub.paths().delayNanos(routerIndexInStub(stub, member), stub.gateway()) + stub.outNanos();
     }
 
-    private Stub stub(int member) {
+    private Stub stubOf(int member) {
         return stubs.get(stubOfRouter[routerOfMember[member]]);
     }
 

@@ -59,7 +59,7 @@ public final class Vivaldi {
     /** The threshold below which a time or distance is treated as zero, in seconds. */
     private static final double ZERO_SECONDS = 1e-6;
 
-    private static final double SECOND_NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final RandomGenerator random;
     private final Coordinate origin;
@@ -95,7 +95,7 @@ public final class Vivaldi {
     }
 
     private static double seconds(Duration duration) {
-        return duration.toNanos() / SECOND_NANOS;
+        return duration.toNanos() / NANOS_PER_SECOND;
     }
 
     private void reset() {
@@ -136,31 +136,31 @@ public final class Vivaldi {
 
     /** Whether a peer's coordinate has the expected dimensions, and all its values are finite and within limits. */
     public boolean isPlausible(Coordinate theirs) {
-        double most = seconds(RTT_MAX);
+        double limit = seconds(RTT_MAX);
         return theirs.seconds().size() == DIMENSIONS
-                && theirs.point().isWithin(most)
+                && theirs.point().isWithin(limit)
                 && theirs.heightSeconds() >= 0
-                && theirs.heightSeconds() <= most
-                && Math.abs(theirs.adjustmentSeconds()) <= most
+                && theirs.heightSeconds() <= limit
+                && Math.abs(theirs.adjustmentSeconds()) <= limit
                 && theirs.error() >= 0
                 && theirs.error() <= ERROR_MAX;
     }
 
     /** Updates the coordinate with a sample. An implausible sample is counted and otherwise ignored. */
-    public void measured(NodeId peer, Coordinate theirs, long rttNanos) {
+    public void update(NodeId peer, Coordinate theirs, long rttNanos) {
         if (rttNanos <= 0 || rttNanos > RTT_MAX.toNanos() || !isPlausible(theirs)) {
             rejectedCount++;
             return;
         }
-        double rtt = Math.max(ZERO_SECONDS, filtered(peer, rttNanos / SECOND_NANOS));
+        double rtt = Math.max(ZERO_SECONDS, medianFilter(peer, rttNanos / NANOS_PER_SECOND));
         updateErrorAndPosition(theirs, rtt);
         updateAdjustment(theirs, rtt);
         applyGravity();
-        publish();
+        commitOrReset();
     }
 
     /** Records the sample and returns the median of the peer's recent samples. */
-    private double filtered(NodeId peer, double rttSeconds) {
+    private double medianFilter(NodeId peer, double rttSeconds) {
         Samples samples = samplesByPeer.get(peer);
         if (samples == null) {
             samples = new Samples(FILTER_SIZE);
@@ -182,11 +182,11 @@ public final class Vivaldi {
         double weight = error / Math.max(ZERO_SECONDS, error + theirs.error());
         double gain = ERROR_GAIN * weight;
         error = Math.min(ERROR_MAX, gain * relativeError + error * (1 - gain));
-        push(MOVE_GAIN * weight * (rtt - predicted), theirs);
+        applyForce(MOVE_GAIN * weight * (rtt - predicted), theirs);
     }
 
     private void updateAdjustment(Coordinate theirs, double rtt) {
-        residuals[sampleCount % residuals.length] = rtt - currentCoordinate().rawSeconds(theirs);
+        residuals[sampleCount % residuals.length] = rtt - currentCoordinate().unadjustedRttSeconds(theirs);
         sampleCount++;
         double sum = 0; // DoubleStream.sum is avoided, because its rounding differs between Java versions.
         for (double residual : residuals) {
@@ -198,11 +198,11 @@ public final class Vivaldi {
     /** Applies gravity, which keeps the coordinates of the group from drifting away from the origin. */
     private void applyGravity() {
         double scaledDistance = currentCoordinate().rttSeconds(origin) / GRAVITY_RHO;
-        push(-scaledDistance * scaledDistance, origin);
+        applyForce(-scaledDistance * scaledDistance, origin);
     }
 
     /** Moves this node away from the given coordinate, or towards it if the force is negative. */
-    private void push(double force, Coordinate from) {
+    private void applyForce(double force, Coordinate from) {
         double[] away = new double[point.length];
         for (int i = 0; i < point.length; i++) {
             away[i] = point[i] - from.point().at(i);
@@ -228,8 +228,8 @@ public final class Vivaldi {
         private final double[] seconds;
         private int count;
 
-        Samples(int most) {
-            seconds = new double[most];
+        Samples(int limit) {
+            seconds = new double[limit];
         }
 
         void add(double sample) {
@@ -255,7 +255,7 @@ public final class Vivaldi {
         return new Coordinate(Point.of(point), (float) height, (float) adjustment, (float) error);
     }
 
-    private void publish() {
+    private void commitOrReset() {
         Coordinate next = currentCoordinate();
         boolean finite = Double.isFinite(next.rttSeconds(origin)) && Double.isFinite(error);
         if (finite) {

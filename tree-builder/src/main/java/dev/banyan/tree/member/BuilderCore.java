@@ -18,7 +18,7 @@ public final class BuilderCore implements TreeProtocol {
     private final TreeProtocol builder;
     private List<NodeId> contacts = List.of();
     /** The contacts that are known to use a different protocol. */
-    private final TreeSet<NodeId> foreign = new TreeSet<>();
+    private final TreeSet<NodeId> foreignContacts = new TreeSet<>();
 
     private long foreignMessages;
 
@@ -52,8 +52,8 @@ public final class BuilderCore implements TreeProtocol {
         }
         if (input instanceof Input.ContactsChanged changed) {
             contacts = changed.oldestFirst();
-            if (!foreign.isEmpty()) {
-                foreign.retainAll(new TreeSet<>(contacts));
+            if (!foreignContacts.isEmpty()) {
+                foreignContacts.retainAll(new TreeSet<>(contacts));
             }
         }
         return passToBuilder(nowNanos, input);
@@ -75,7 +75,7 @@ public final class BuilderCore implements TreeProtocol {
     }
 
     private List<Effect> received(long nowNanos, Input.Received received) {
-        if (protocol.speaks(received.message())) {
+        if (protocol.ownsMessage(received.message())) {
             return passToBuilder(nowNanos, received);
         }
         NodeId from = received.from();
@@ -103,11 +103,11 @@ public final class BuilderCore implements TreeProtocol {
      * it.
      */
     private boolean addForeign(NodeId from) {
-        return contacts.contains(from) && foreign.add(from);
+        return contacts.contains(from) && foreignContacts.add(from);
     }
 
     private Effect foreignBuilderEvent(NodeId from, BuilderProtocol theirs) {
-        return new Effect.Tell(new TreeEvent.ForeignBuilder(from, protocol.settingName(), theirs.settingName()));
+        return new Effect.Emit(new TreeEvent.ForeignBuilder(from, protocol.settingName(), theirs.settingName()));
     }
 
     @Override

@@ -41,12 +41,12 @@ public enum BuilderProtocol {
     /** Returns the protocol that a message belongs to; empty if it is not a builder's message. */
     public static Optional<BuilderProtocol> of(TreeMessage message) {
         return Arrays.stream(values())
-                .filter(protocol -> protocol.speaks(message))
+                .filter(protocol -> protocol.ownsMessage(message))
                 .findFirst();
     }
 
     /** Whether the message belongs to this protocol. */
-    public boolean speaks(TreeMessage message) {
+    public boolean ownsMessage(TreeMessage message) {
         return messages.isInstance(message);
     }
 

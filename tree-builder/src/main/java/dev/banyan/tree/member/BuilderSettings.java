@@ -22,7 +22,7 @@ public record BuilderSettings(
         String name = tree.text("protocol");
         return new BuilderSettings(
                 BuilderProtocol.named(name)
-                        .orElseThrow(() -> tree.bad(
+                        .orElseThrow(() -> tree.invalid(
                                 "protocol", "must be one of " + BuilderProtocol.names() + ", was '" + name + "'")),
                 NiceSettings.from(tree.section("nice")),
                 NaradaSettings.from(tree.section("narada")),
@@ -36,7 +36,7 @@ public record BuilderSettings(
      */
     public TreeProtocol create(Member self, RandomGenerator random) {
         if (!self.id().isDialable() || self.isMetered()) {
-            return new IdleBuilder();
+            return new NoOpBuilder();
         }
         return switch (protocol) {
             case NICE -> new Nice(self.id(), nice, random);

@@ -16,7 +16,7 @@ final class Improvement {
     private final MeshState state;
     private final Mesh mesh;
     private final Routing routing;
-    private long roundAtNanos = MeshState.NEVER;
+    private long nextRoundNanos = MeshState.NEVER;
 
     Improvement(MeshState state, Mesh mesh, Routing routing) {
         this.state = state;
@@ -25,20 +25,21 @@ final class Improvement {
     }
 
     void start() {
-        roundAtNanos = state.now
+        nextRoundNanos = state.now
                 + (long) (state.random.nextDouble()
                         * state.settings.probeInterval().toNanos());
     }
 
     long wakeNanos() {
-        return roundAtNanos;
+        return nextRoundNanos;
     }
 
     void tick() {
-        if (roundAtNanos > state.now) {
+        if (nextRoundNanos > state.now) {
             return;
         }
-        roundAtNanos = state.now + state.jittered(state.settings.probeInterval().toNanos());
+        nextRoundNanos =
+                state.now + state.jittered(state.settings.probeInterval().toNanos());
         if (state.degree() == 0) {
             return;
         }
@@ -47,8 +48,8 @@ final class Improvement {
     }
 
     /** Requests a link to {@code member} if the route costs in its probe reply give the link enough utility. */
-    void onCosts(Known member, MeshMessage.ProbeReply reply) {
-        Known[] destinations = destinations(reply);
+    void onRouteCosts(KnownMember member, MeshMessage.ProbeReply reply) {
+        KnownMember[] destinations = destinations(reply);
         if (destinations == null || reply.costs().isEmpty() || state.neighbour(member) != null || !member.isLiving()) {
             return;
         }
@@ -58,12 +59,12 @@ final class Improvement {
         if (state.degree() >= NaradaSettings.MAX_DEGREE) {
             // The new link would replace another, whose utility it must exceed by more than the threshold.
             member.utility -= threshold;
-            Neighbour least = routing.lowestLoss(state.settledBeforeNanos());
-            if (least != null && member.utility > routing.loss(least)) {
-                mesh.request(member, MeshMessage.Purpose.IMPROVE);
+            Neighbour least = routing.lowestLossLink(state.trialCutoffNanos());
+            if (least != null && member.utility > routing.lossIfDropped(least)) {
+                mesh.requestLink(member, MeshMessage.Purpose.IMPROVE);
             }
         } else if (member.utility > threshold * thresholdFactor(state.degree())) {
-            mesh.request(member, MeshMessage.Purpose.IMPROVE);
+            mesh.requestLink(member, MeshMessage.Purpose.IMPROVE);
         }
     }
 
@@ -75,7 +76,7 @@ final class Improvement {
     }
 
     /** Returns the utility of a link to {@code through}, which has the given route costs to the destinations. */
-    private double utility(Known through, Known[] destinations, List<Integer> costs) {
+    private double utility(KnownMember through, KnownMember[] destinations, List<Integer> costs) {
         int link = state.settings.linkCost(through.directMicros());
         double utility = 0;
         for (int i = 0; i < destinations.length; i++) {
@@ -85,7 +86,7 @@ final class Improvement {
                     || !destinations[i].isLiving()) {
                 continue;
             }
-            int current = destinations[i].cost;
+            int current = destinations[i].routeCost;
             long proposed = (long) link + theirs;
             if (current == MeshMessage.NO_ROUTE) {
                 utility += 1;
@@ -97,36 +98,36 @@ final class Improvement {
     }
 
     /** Returns the members that the reply's costs refer to; null if the reply omits its member list, and this member's list differs. */
-    private Known @Nullable [] destinations(MeshMessage.ProbeReply reply) {
+    private KnownMember @Nullable [] destinations(MeshMessage.ProbeReply reply) {
         if (reply.members().isEmpty()) {
-            Known[] own = state.members.listed();
+            KnownMember[] own = state.members.listed();
             boolean same = reply.digest() == state.members.digest()
                     && own.length == reply.costs().size();
             return same ? own : null;
         }
-        List<Known> destinations = new ArrayList<>();
+        List<KnownMember> destinations = new ArrayList<>();
         for (NodeId id : reply.members()) {
             destinations.add(state.members.getOrAdd(id));
         }
-        return destinations.toArray(Known[]::new);
+        return destinations.toArray(KnownMember[]::new);
     }
 
     private void probeNonNeighbours() {
-        List<Known> pool = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        List<KnownMember> pool = new ArrayList<>();
+        for (KnownMember member : state.members.listed()) {
             boolean probeOutstanding = member.probeSentNanos != MeshState.NEVER
                     && state.now - member.probeSentNanos
                             < state.settings.queryTimeout().toNanos();
             if (member.isLiving()
                     && member != state.members.self()
                     && state.neighbour(member) == null
-                    && !mesh.isAsking(member)
+                    && !mesh.isRequestPending(member)
                     && !probeOutstanding) {
                 pool.add(member);
             }
         }
         for (int i = 0; i < PROBES_PER_ROUND && !pool.isEmpty(); i++) {
-            Known chosen = nearUnmeasured(pool);
+            KnownMember chosen = findNearUnmeasured(pool);
             if (chosen == null) {
                 chosen = pool.get(state.random.nextInt(pool.size()));
             }
@@ -135,8 +136,8 @@ final class Improvement {
         }
     }
 
-    private @Nullable Known nearUnmeasured(List<Known> pool) {
-        for (Known member : pool) {
+    private @Nullable KnownMember findNearUnmeasured(List<KnownMember> pool) {
+        for (KnownMember member : pool) {
             if (!member.rtt.isKnown() && state.isNear(member)) {
                 return member;
             }
@@ -148,7 +149,7 @@ final class Improvement {
         if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }
-        Neighbour least = routing.leastUseful(NaradaSettings.MIN_DEGREE, state.settledBeforeNanos());
+        Neighbour least = routing.leastUsedLink(NaradaSettings.MIN_DEGREE, state.trialCutoffNanos());
         double threshold = DROP_THRESHOLD * state.members.livingCount();
         if (least != null && routing.consensusCost(least) < threshold) {
             mesh.drop(least);

@@ -10,7 +10,7 @@ final class Mesh {
     private final MeshState state;
     private final Routing routing;
     /** The members that have yet to answer a link request; at most {@link NaradaSettings#MAX_DEGREE}. */
-    private final TreeMap<NodeId, Known> asked = new TreeMap<>();
+    private final TreeMap<NodeId, KnownMember> pendingRequests = new TreeMap<>();
 
     private long growAtNanos = MeshState.NEVER;
 
@@ -26,7 +26,7 @@ final class Mesh {
 
     /** Retries or abandons the requests that have timed out, and searches for more links when due. */
     void tick() {
-        for (Known member : new ArrayList<>(asked.values())) {
+        for (KnownMember member : new ArrayList<>(pendingRequests.values())) {
             if (state.now - member.requestSentNanos
                     >= state.settings.queryTimeout().toNanos()) {
                 onRequestTimeout(member);
@@ -39,7 +39,7 @@ final class Mesh {
 
     long wakeNanos() {
         long wake = growAtNanos;
-        for (Known member : asked.values()) {
+        for (KnownMember member : pendingRequests.values()) {
             wake = Math.min(
                     wake,
                     member.requestSentNanos + state.settings.queryTimeout().toNanos());
@@ -47,29 +47,29 @@ final class Mesh {
         return wake;
     }
 
-    boolean isAsking(Known member) {
-        return asked.containsKey(member.id);
+    boolean isRequestPending(KnownMember member) {
+        return pendingRequests.containsKey(member.id);
     }
 
     /** Requests a link to the member, unless the link exists or has been requested, or too many requests are outstanding. */
-    void request(Known member, MeshMessage.Purpose purpose) {
-        if (asked.size() < NaradaSettings.MAX_DEGREE
-                && !isAsking(member)
+    void requestLink(KnownMember member, MeshMessage.Purpose purpose) {
+        if (pendingRequests.size() < NaradaSettings.MAX_DEGREE
+                && !isRequestPending(member)
                 && state.neighbour(member) == null
                 && !member.id.equals(state.self)) {
             member.requestsUnanswered = 0;
-            asked.put(member.id, member);
-            ask(member, purpose);
+            pendingRequests.put(member.id, member);
+            sendRequest(member, purpose);
         }
     }
 
     void onRequest(NodeId from, MeshMessage.Purpose purpose) {
-        MeshMessage.Answer answer = answer(from, purpose);
+        MeshMessage.Answer answer = acceptOrRefuse(from, purpose);
         state.send(from, new MeshMessage.LinkReply(answer, state.settings.memberLimit()));
     }
 
     void onReply(NodeId from, MeshMessage.LinkReply reply) {
-        Known member = asked.remove(from);
+        KnownMember member = pendingRequests.remove(from);
         if (member == null) {
             state.counters.outdated++;
             if (reply.answer() == MeshMessage.Answer.ACCEPTED && !state.neighbours.containsKey(from)) {
@@ -80,7 +80,7 @@ final class Mesh {
         switch (reply.answer()) {
             case ACCEPTED -> onAccepted(member);
             case GROUP_FULL -> state.members.reportLimit(state.self, reply.limit());
-            case NO_ROOM, LEAVING -> state.members.hear(from);
+            case NO_ROOM, LEAVING -> state.members.heardFrom(from);
         }
     }
 
@@ -89,7 +89,7 @@ final class Mesh {
      * during a link request means that the acceptance was lost, and is handled as that acceptance.
      */
     boolean confirmNeighbour(NodeId from) {
-        Known member = asked.remove(from);
+        KnownMember member = pendingRequests.remove(from);
         if (member != null) {
             onAccepted(member);
         }
@@ -97,7 +97,7 @@ final class Mesh {
     }
 
     void onUnlink(NodeId from) {
-        asked.remove(from);
+        pendingRequests.remove(from);
         Neighbour neighbour = state.neighbours.get(from);
         if (neighbour != null) {
             remove(neighbour);
@@ -114,31 +114,31 @@ final class Mesh {
     /** Removes a link without notifying the neighbour. */
     void remove(Neighbour neighbour) {
         state.neighbours.remove(neighbour.member.id);
-        state.routesDue = true;
+        state.routesStale = true;
         state.offersDue = true;
-        state.updateSoon();
+        state.refreshSoon();
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
             growNow();
         }
     }
 
-    private void ask(Known member, MeshMessage.Purpose purpose) {
+    private void sendRequest(KnownMember member, MeshMessage.Purpose purpose) {
         member.requestPurpose = purpose;
         member.requestSentNanos = state.now;
         state.send(member.id, new MeshMessage.LinkRequest(purpose));
     }
 
-    private void onRequestTimeout(Known member) {
+    private void onRequestTimeout(KnownMember member) {
         member.requestsUnanswered++;
         if (member.requestPurpose != MeshMessage.Purpose.REPAIR) {
-            asked.remove(member.id);
-        } else if (member.requestsUnanswered < NaradaSettings.REDUNDANT_PROBES) {
-            ask(member, member.requestPurpose);
+            pendingRequests.remove(member.id);
+        } else if (member.requestsUnanswered < NaradaSettings.PROBE_ATTEMPTS) {
+            sendRequest(member, member.requestPurpose);
         } else {
-            asked.remove(member.id);
+            pendingRequests.remove(member.id);
             if (member.isLiving()) {
                 state.counters.deaths++;
-                state.members.died(member);
+                state.members.declareDead(member);
             }
         }
     }
@@ -152,10 +152,12 @@ final class Mesh {
         List<NodeId> linkCandidates = linkCandidates();
         // Send at most one new request per call, even if several links are missing. If all members sent several
         // requests at once, many would reach the maximum degree and have to refuse requests.
-        if (asked.size() < missing && !linkCandidates.isEmpty()) {
+        if (pendingRequests.size() < missing && !linkCandidates.isEmpty()) {
             NodeId chosen = linkCandidates.get(state.random.nextInt(linkCandidates.size()));
-            Known member = state.members.find(chosen);
-            request(member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member, MeshMessage.Purpose.GROW);
+            KnownMember member = state.members.find(chosen);
+            requestLink(
+                    member == null ? new KnownMember(chosen, NaradaSettings.RTT_SAMPLES) : member,
+                    MeshMessage.Purpose.GROW);
         }
         long wait = linkCandidates.isEmpty()
                 ? state.settings.refreshNanos()
@@ -165,7 +167,7 @@ final class Mesh {
 
     private List<NodeId> linkCandidates() {
         List<NodeId> linkCandidates = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        for (KnownMember member : state.members.listed()) {
             if (member.isLiving() && !member.id.equals(state.self) && isNeitherLinkedNorAsked(member.id)) {
                 linkCandidates.add(member.id);
             }
@@ -183,18 +185,18 @@ final class Mesh {
     }
 
     private boolean isNeitherLinkedNorAsked(NodeId id) {
-        return !state.neighbours.containsKey(id) && !asked.containsKey(id);
+        return !state.neighbours.containsKey(id) && !pendingRequests.containsKey(id);
     }
 
-    private MeshMessage.Answer answer(NodeId from, MeshMessage.Purpose purpose) {
+    private MeshMessage.Answer acceptOrRefuse(NodeId from, MeshMessage.Purpose purpose) {
         if (state.leaving) {
             return MeshMessage.Answer.LEAVING;
         }
-        Known member = state.members.welcome(from);
+        KnownMember member = state.members.getOrRevive(from);
         if (!member.isLiving()) {
             return MeshMessage.Answer.GROUP_FULL;
         }
-        state.members.hear(from);
+        state.members.heardFrom(from);
         if (state.neighbour(member) == null) {
             double utility = state.isNear(member)
                     ? MeshState.NEAR_UTILITY
@@ -206,15 +208,15 @@ final class Mesh {
                 }
                 return MeshMessage.Answer.NO_ROOM;
             }
-            asked.remove(from);
-            add(member);
+            pendingRequests.remove(from);
+            addLink(member);
         }
         return MeshMessage.Answer.ACCEPTED;
     }
 
-    private void onAccepted(Known requested) {
-        Known member = state.members.welcome(requested.id);
-        state.members.hear(member.id);
+    private void onAccepted(KnownMember requested) {
+        KnownMember member = state.members.getOrRevive(requested.id);
+        state.members.heardFrom(member.id);
         if (state.neighbour(member) != null) {
             return;
         }
@@ -229,35 +231,36 @@ final class Mesh {
         if (requested.requestPurpose == MeshMessage.Purpose.REPAIR) {
             state.counters.repairs++;
         }
-        add(member);
-        state.members.limitLifted();
+        addLink(member);
+        state.members.resetLimitWarning();
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
             growNow();
         }
     }
 
-    private void add(Known member) {
+    private void addLink(KnownMember member) {
         state.neighbours.put(member.id, new Neighbour(member, state.now, state.settings));
-        state.routesDue = true;
+        state.routesStale = true;
         state.offersDue = true;
         if (!member.rtt.isKnown()) {
             state.probe(member, false);
         }
-        state.updateSoon();
+        state.refreshSoon();
     }
 
     /**
      * Tries to drop a link that has an alternative route and does not lead to one of the nearest members, and returns whether it did.
      * A link to a neighbour with at most the minimum degree is dropped only for a REPAIR request.
      *
-     * @param utility for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#loss loss}
+     * @param utility for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#lossIfDropped loss}
      */
     private boolean makeRoom(MeshMessage.Purpose purpose, double utility) {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
         Neighbour least = improvement
-                ? routing.lowestLoss(state.settledBeforeNanos())
-                : routing.leastUseful(purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
-        if (least == null || (improvement && routing.loss(least) >= utility)) {
+                ? routing.lowestLossLink(state.trialCutoffNanos())
+                : routing.leastUsedLink(
+                        purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
+        if (least == null || (improvement && routing.lossIfDropped(least) >= utility)) {
             return false;
         }
         drop(least);

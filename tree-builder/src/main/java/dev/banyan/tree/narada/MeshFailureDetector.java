@@ -17,10 +17,10 @@ final class MeshFailureDetector {
             if (neighbour.leaving) {
                 if (!state.members.isLingering(neighbour.member)) {
                     mesh.remove(neighbour);
-                    state.members.listChanged();
+                    state.members.invalidateList();
                 }
-            } else if (state.now >= dueNanos(neighbour)) {
-                probe(neighbour.member);
+            } else if (state.now >= nextProbeNanos(neighbour)) {
+                probeOrDeclareDead(neighbour.member);
             }
         }
     }
@@ -28,13 +28,13 @@ final class MeshFailureDetector {
     long wakeNanos() {
         long wake = MeshState.NEVER;
         for (Neighbour neighbour : state.neighbours.values()) {
-            wake = Math.min(wake, neighbour.leaving ? lingerEndNanos(neighbour) : dueNanos(neighbour));
+            wake = Math.min(wake, neighbour.leaving ? lingerEndNanos(neighbour) : nextProbeNanos(neighbour));
         }
         return wake;
     }
 
     /** Records that a member, which need not be a neighbour, has responded. */
-    void onAlive(Known member) {
+    void onAlive(KnownMember member) {
         member.livenessProbed = false;
         member.probesUnanswered = 0;
         Neighbour neighbour = state.neighbour(member);
@@ -44,31 +44,31 @@ final class MeshFailureDetector {
     }
 
     /** Declares the member dead, because its process has ended or it did not respond to the probes. */
-    void onDead(Known member) {
+    void onDead(KnownMember member) {
         if (member.isLiving()) {
             state.counters.deaths++;
-            state.members.died(member);
+            state.members.declareDead(member);
             if (state.degree() < NaradaSettings.MIN_DEGREE) {
                 mesh.growNow();
             }
         }
     }
 
-    private void probe(Known member) {
+    private void probeOrDeclareDead(KnownMember member) {
         if (!member.livenessProbed) {
             member.livenessProbed = true;
             member.probesUnanswered = 0;
         } else {
             member.probesUnanswered++;
         }
-        if (member.probesUnanswered < NaradaSettings.REDUNDANT_PROBES) {
+        if (member.probesUnanswered < NaradaSettings.PROBE_ATTEMPTS) {
             state.probe(member, false);
         } else {
             onDead(member);
         }
     }
 
-    private long dueNanos(Neighbour neighbour) {
+    private long nextProbeNanos(Neighbour neighbour) {
         return neighbour.member.livenessProbed
                 ? neighbour.member.probeSentNanos
                         + state.settings.queryTimeout().toNanos()

@@ -10,7 +10,7 @@ public sealed interface MeshMessage extends TreeMessage {
     /** The route cost that indicates that no route to a member is known. */
     int NO_ROUTE = -1;
     /** The penalty for a route through a leaving member. Such a route is used only if there is no other. */
-    int TRANSIENT_COST = 500_000_000;
+    int LEAVING_PENALTY = 500_000_000;
     /** The upper bound of a route's cost, and of its delay in microseconds. */
     int MAX_COST = 1_000_000_000;
 
@@ -42,9 +42,9 @@ public sealed interface MeshMessage extends TreeMessage {
     /**
      * Whether the sizes and values are valid. Does not check them against the receiver's state.
      *
-     * @param maxNames the maximum number of members in any list
+     * @param maxMembers the maximum number of members in any list
      */
-    boolean isWithin(int maxNames);
+    boolean isValid(int maxMembers);
 
     /**
      * The sender's route to one member, as part of a {@link Refresh}.
@@ -61,8 +61,8 @@ public sealed interface MeshMessage extends TreeMessage {
             hops = List.copyOf(hops);
         }
 
-        boolean isWithin(int members) {
-            if (!isCost(cost) || delayMicros < 0 || delayMicros > MAX_COST || hops.size() >= members) {
+        boolean isValid(int members) {
+            if (!isValidCost(cost) || delayMicros < 0 || delayMicros > MAX_COST || hops.size() >= members) {
                 return false;
             }
             for (int hop : hops) {
@@ -131,17 +131,17 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
+        public boolean isValid(int maxMembers) {
             if (holdMicros < 0
                     || degree < 0
                     || routes.isEmpty()
-                    || routes.size() > maxNames
-                    || gone.size() > maxNames
-                    || !isListOf(routes.size(), members)) {
+                    || routes.size() > maxMembers
+                    || gone.size() > maxMembers
+                    || !isValidList(routes.size(), members)) {
                 return false;
             }
             for (Route route : routes) {
-                if (!route.isWithin(routes.size())) {
+                if (!route.isValid(routes.size())) {
                     return false;
                 }
             }
@@ -171,7 +171,7 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
+        public boolean isValid(int maxMembers) {
             return true;
         }
 
@@ -193,7 +193,7 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
+        public boolean isValid(int maxMembers) {
             return limit > 0;
         }
 
@@ -211,7 +211,7 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
+        public boolean isValid(int maxMembers) {
             return true;
         }
 
@@ -234,7 +234,7 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
+        public boolean isValid(int maxMembers) {
             return true;
         }
 
@@ -265,12 +265,12 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(int maxNames) {
-            if (degree < 0 || costs.size() > maxNames || !isListOf(costs.size(), members)) {
+        public boolean isValid(int maxMembers) {
+            if (degree < 0 || costs.size() > maxMembers || !isValidList(costs.size(), members)) {
                 return false;
             }
             for (int cost : costs) {
-                if (!isCost(cost)) {
+                if (!isValidCost(cost)) {
                     return false;
                 }
             }
@@ -288,12 +288,12 @@ public sealed interface MeshMessage extends TreeMessage {
         }
     }
 
-    private static boolean isCost(int cost) {
+    private static boolean isValidCost(int cost) {
         return cost >= NO_ROUTE && cost <= MAX_COST;
     }
 
     /** Whether the list is omitted, or has the given size and is strictly ascending, which excludes duplicates. */
-    private static boolean isListOf(int size, List<NodeId> members) {
+    private static boolean isValidList(int size, List<NodeId> members) {
         return members.isEmpty() || (members.size() == size && NodeId.areAscending(members));
     }
 

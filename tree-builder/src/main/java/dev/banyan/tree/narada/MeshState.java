@@ -27,7 +27,7 @@ final class MeshState extends BuilderState {
     static final double NEAR_UTILITY = Double.POSITIVE_INFINITY;
 
     final NaradaSettings settings;
-    final Members members;
+    final MeshMembers members;
     /** The links by peer. At most {@link NaradaSettings#MAX_DEGREE}, plus up to the same number of links to leaving members. */
     final TreeMap<NodeId, Neighbour> neighbours = new TreeMap<>();
 
@@ -36,16 +36,16 @@ final class MeshState extends BuilderState {
     /** Whether this member is leaving the group. */
     boolean leaving;
 
-    boolean routesDue;
-    /** The time of the refresh that {@link #updateSoon} has scheduled, or NEVER. */
-    long updateAtNanos = NEVER;
+    boolean routesStale;
+    /** The time of the refresh that {@link #refreshSoon} has scheduled, or NEVER. */
+    long earlyRefreshNanos = NEVER;
 
     private int nonce;
 
     MeshState(NodeId self, NaradaSettings settings, RandomGenerator random) {
         super(self, random);
         this.settings = settings;
-        this.members = new Members(this);
+        this.members = new MeshMembers(this);
     }
 
     /** The counters behind {@link NaradaStats}. */
@@ -60,7 +60,7 @@ final class MeshState extends BuilderState {
     }
 
     @Nullable
-    Neighbour neighbour(Known member) {
+    Neighbour neighbour(KnownMember member) {
         return neighbours.get(member.id);
     }
 
@@ -76,18 +76,18 @@ final class MeshState extends BuilderState {
     }
 
     /** Returns a cut-off time: links created up to that time have passed their {@linkplain NaradaSettings#TRIAL_REFRESHES trial}. */
-    long settledBeforeNanos() {
+    long trialCutoffNanos() {
         return now - NaradaSettings.TRIAL_REFRESHES * settings.refreshNanos();
     }
 
     /** Whether the candidate is among the {@link #NEAR_LINKS} nearest live members, by known round-trip times. */
-    boolean isNear(Known candidate) {
+    boolean isNear(KnownMember candidate) {
         long rttNanos = candidate.roundTripNanos();
         if (rttNanos == 0) {
             return false;
         }
         int room = NEAR_LINKS;
-        for (Known other : members.listed()) {
+        for (KnownMember other : members.listed()) {
             // This is called for many candidates in a row, so stop as soon as enough nearer members are found.
             if (room == 0) {
                 return false;
@@ -101,20 +101,20 @@ final class MeshState extends BuilderState {
     }
 
     /** Schedules a refresh ahead of the periodic one. It is delayed, so that it can carry several changes. */
-    void updateSoon() {
-        if (updateAtNanos == NEVER) {
-            updateAtNanos = now + UPDATE_DELAY.toNanos();
+    void refreshSoon() {
+        if (earlyRefreshNanos == NEVER) {
+            earlyRefreshNanos = now + UPDATE_DELAY.toNanos();
         }
     }
 
     /** Records a measured round-trip time, unless it is implausible. */
-    void sample(Known member, long rttNanos) {
+    void recordRtt(KnownMember member, long rttNanos) {
         if (rttNanos <= 0 || rttNanos > MAX_RTT_NANOS) {
             return;
         }
         offersDue |= !member.rtt.isKnown();
         member.rtt.add(rttNanos);
-        routesDue |= neighbours.containsKey(member.id);
+        routesStale |= neighbours.containsKey(member.id);
     }
 
     /**
@@ -123,7 +123,7 @@ final class MeshState extends BuilderState {
      *
      * @param withCosts whether the reply should include the costs of the member's routes
      */
-    void probe(Known member, boolean withCosts) {
+    void probe(KnownMember member, boolean withCosts) {
         member.probeNonce = ++nonce;
         member.probeSentNanos = now;
         send(member.id, new MeshMessage.Probe(member.probeNonce, withCosts, members.digest()));

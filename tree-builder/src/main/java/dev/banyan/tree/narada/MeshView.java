@@ -55,20 +55,20 @@ public record MeshView(
 
     static MeshView of(MeshState state) {
         Map<NodeId, Route> routes = new LinkedHashMap<>();
-        for (Known member : state.members.listed()) {
-            if (member.via != null) {
+        for (KnownMember member : state.members.listed()) {
+            if (member.nextHop != null) {
                 List<NodeId> path = new ArrayList<>();
-                Routing.between(member).forEach(hop -> path.add(hop.id));
+                Routing.hopsTo(member).forEach(hop -> path.add(hop.id));
                 path.add(member.id);
                 routes.put(member.id, new Route(member.delayMicros * 1000L, path));
             }
         }
         Map<NodeId, List<NodeId>> behind = new LinkedHashMap<>();
         for (Neighbour neighbour : state.neighbours.values()) {
-            PathVector vector = neighbour.vector;
+            PathVector vector = neighbour.advertised;
             for (int i = 0; i < vector.size(); i++) {
                 boolean isNeighbour = vector.members[i] == neighbour.member;
-                if (!isNeighbour && vector.beginsWith(i, state.members.self())) {
+                if (!isNeighbour && vector.hasNextHop(i, state.members.self())) {
                     behind.computeIfAbsent(vector.members[i].id, source -> new ArrayList<>())
                             .add(neighbour.member.id);
                 }

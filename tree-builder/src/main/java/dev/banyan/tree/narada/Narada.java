@@ -24,7 +24,7 @@ public final class Narada implements TreeProtocol {
     private final Inputs inputs = new Inputs();
     private boolean started;
     private long nextRefreshNanos = NEVER;
-    private long leftAtNanos = NEVER;
+    private long lingerEndNanos = NEVER;
 
     /**
      * Creates a member that starts with its first non-empty list of contacts.
@@ -60,9 +60,9 @@ public final class Narada implements TreeProtocol {
         if (!started || hasLeft()) {
             return NEVER;
         }
-        long wake = Math.min(nextRefreshNanos, state.updateAtNanos);
+        long wake = Math.min(nextRefreshNanos, state.earlyRefreshNanos);
         if (state.leaving) {
-            return Math.min(wake, leftAtNanos);
+            return Math.min(wake, lingerEndNanos);
         }
         wake = Math.min(wake, mesh.wakeNanos());
         wake = Math.min(wake, improvement.wakeNanos());
@@ -82,7 +82,7 @@ public final class Narada implements TreeProtocol {
     /** Returns the known live members, including this member, in ascending order. */
     public List<NodeId> members() {
         List<NodeId> living = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        for (KnownMember member : state.members.listed()) {
             if (member.isLiving()) {
                 living.add(member.id);
             }
@@ -99,9 +99,9 @@ public final class Narada implements TreeProtocol {
     /** Offers the neighbours and then the nearest other members as candidate parents. */
     private void offerCandidates() {
         state.offersDue = false;
-        List<Known> candidates = new ArrayList<>();
-        List<Known> others = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        List<KnownMember> candidates = new ArrayList<>();
+        List<KnownMember> others = new ArrayList<>();
+        for (KnownMember member : state.members.listed()) {
             if (member.isLiving() && member != state.members.self() && member.roundTripNanos() > 0) {
                 (state.neighbour(member) == null ? others : candidates).add(member);
             }
@@ -116,11 +116,11 @@ public final class Narada implements TreeProtocol {
     }
 
     private boolean hasLeft() {
-        return state.leaving && state.now >= leftAtNanos;
+        return state.leaving && state.now >= lingerEndNanos;
     }
 
     private void recomputeIfDue() {
-        if (state.routesDue) {
+        if (state.routesStale) {
             routing.recompute();
         }
     }
@@ -129,7 +129,7 @@ public final class Narada implements TreeProtocol {
         state.contacts = contacts;
         if (!started && !contacts.isEmpty()) {
             started = true;
-            state.members.self().freshNanos = state.now;
+            state.members.self().lastAliveNanos = state.now;
             nextRefreshNanos = state.now + (long) (state.random.nextDouble() * state.settings.refreshNanos());
             improvement.start();
         }
@@ -152,9 +152,9 @@ public final class Narada implements TreeProtocol {
         if (regular) {
             runPeriodicTasks();
         }
-        if (regular || state.now >= state.updateAtNanos) {
+        if (regular || state.now >= state.earlyRefreshNanos) {
             recomputeIfDue();
-            refreshes.send();
+            refreshes.sendToNeighbours();
         }
     }
 
@@ -164,11 +164,11 @@ public final class Narada implements TreeProtocol {
         }
         nextRefreshNanos = state.now + state.jittered(state.settings.refreshNanos());
         state.members.expireTombstones();
-        state.members.listChanged();
+        state.members.invalidateList();
         if (!state.leaving) {
-            repair.beat();
+            repair.checkSuspects();
         }
-        state.routesDue = true;
+        state.routesStale = true;
         state.offersDue = true;
     }
 
@@ -177,7 +177,7 @@ public final class Narada implements TreeProtocol {
             return;
         }
         // Allow twice the member limit, because a list also names the members that have just left.
-        if (typed.isWithin(2 * state.settings.memberLimit())) {
+        if (typed.isValid(2 * state.settings.memberLimit())) {
             typed.accept(from, messageHandler);
             runDueTimers();
         } else {
@@ -186,7 +186,7 @@ public final class Narada implements TreeProtocol {
     }
 
     private void linkClosed(NodeId peer, boolean processGone) {
-        Known member = state.members.find(peer);
+        KnownMember member = state.members.find(peer);
         if (processGone && member != null && !peer.equals(state.self)) {
             failureDetector.onDead(member);
             runDueTimers();
@@ -199,15 +199,15 @@ public final class Narada implements TreeProtocol {
         }
         recomputeIfDue();
         state.leaving = true;
-        leftAtNanos = state.now + NaradaSettings.LEAVE_LINGER.toNanos();
-        refreshes.send();
+        lingerEndNanos = state.now + NaradaSettings.LEAVE_LINGER.toNanos();
+        refreshes.sendToNeighbours();
     }
 
     private final class MessageHandler implements MeshMessage.Visitor {
         @Override
         public void refresh(NodeId from, MeshMessage.Refresh message) {
             refreshes.onRefresh(from, message);
-            Known member = state.members.find(from);
+            KnownMember member = state.members.find(from);
             if (member != null) {
                 failureDetector.onAlive(member);
             }
@@ -235,11 +235,11 @@ public final class Narada implements TreeProtocol {
             List<Integer> costs = new ArrayList<>();
             if (message.withCosts()) {
                 boolean same = message.digest() == state.members.digest();
-                for (Known member : state.members.listed()) {
+                for (KnownMember member : state.members.listed()) {
                     if (!same) {
                         names.add(member.id);
                     }
-                    costs.add(member.cost);
+                    costs.add(member.routeCost);
                 }
             }
             state.send(
@@ -249,17 +249,17 @@ public final class Narada implements TreeProtocol {
 
         @Override
         public void probeReply(NodeId from, MeshMessage.ProbeReply message) {
-            Known member = state.members.find(from);
+            KnownMember member = state.members.find(from);
             if (member == null || member.probeSentNanos == NEVER || member.probeNonce != message.nonce()) {
                 state.counters.outdated++;
                 return;
             }
-            state.sample(member, state.now - member.probeSentNanos);
+            state.recordRtt(member, state.now - member.probeSentNanos);
             member.probeSentNanos = NEVER;
-            state.members.hear(from);
+            state.members.heardFrom(from);
             failureDetector.onAlive(member);
             recomputeIfDue();
-            improvement.onCosts(member, message);
+            improvement.onRouteCosts(member, message);
         }
     }
 
@@ -286,9 +286,9 @@ public final class Narada implements TreeProtocol {
 
         @Override
         public void rttMeasured(Input.RttMeasured input) {
-            Known member = state.members.find(input.peer());
+            KnownMember member = state.members.find(input.peer());
             if (member != null) {
-                state.sample(member, input.rttNanos());
+                state.recordRtt(member, input.rttNanos());
             }
         }
 

@@ -26,7 +26,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
     private static final int NEIGHBOUR_TIMEOUT_REFRESHES = 3;
 
     /** The number of unanswered probes after which a member is declared dead. */
-    static final int REDUNDANT_PROBES = 3;
+    static final int PROBE_ATTEMPTS = 3;
 
     /**
      * The number of refresh intervals without an update about a member after which it is suspected to be dead or cut
@@ -62,7 +62,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
     private static final double COST_UNIT_MICROS = 10_000;
     /**
      * The maximum cost of one link, which keeps ordinary routes below the penalty for a route through a leaving member
-     * ({@link MeshMessage#TRANSIENT_COST}). With an exponent of 2, this is the cost of a delay of one second.
+     * ({@link MeshMessage#LEAVING_PENALTY}). With an exponent of 2, this is the cost of a delay of one second.
      */
     private static final double LINK_COST_MAX = 100_000_000;
 

@@ -5,8 +5,8 @@ final class Neighbour {
     /** A link's cost is updated only if its delay changes by more than a tenth. This keeps routes stable. */
     private static final int CHANGE_DIVISOR = 10;
 
-    final Known member;
-    final long sinceNanos;
+    final KnownMember member;
+    final long createdNanos;
     /** The time of the last message, and the sequence number (0 if none) and arrival time of the last refresh. */
     long heardNanos;
 
@@ -17,16 +17,16 @@ final class Neighbour {
     /** The hash of the neighbour's member list, as of its last refresh. */
     int reportedDigest;
     /** The neighbour's last advertised routes; empty until its first refresh. */
-    PathVector vector = PathVector.EMPTY;
+    PathVector advertised = PathVector.EMPTY;
 
     private final NaradaSettings settings;
     private int linkMicros;
     private int linkCost;
 
-    Neighbour(Known member, long nowNanos, NaradaSettings settings) {
+    Neighbour(KnownMember member, long nowNanos, NaradaSettings settings) {
         this.member = member;
         this.settings = settings;
-        this.sinceNanos = nowNanos;
+        this.createdNanos = nowNanos;
         this.heardNanos = nowNanos;
     }
 

@@ -5,16 +5,16 @@ import java.util.List;
 /** A neighbour's routes to all members that it knows, as of its last refresh. */
 final class PathVector {
     /** The vector of a neighbour that has not advertised any routes yet. */
-    static final PathVector EMPTY = new PathVector(0, new Known[0], new int[0], new int[0], new int[0][]);
+    static final PathVector EMPTY = new PathVector(0, new KnownMember[0], new int[0], new int[0], new int[0][]);
 
     final int digest;
-    final Known[] members;
+    final KnownMember[] members;
     final int[] delaysMicros;
     final int[] costs;
     /** For each destination, the indices in {@link #members} of the hops between the neighbour and the destination. */
     final int[][] hops;
 
-    private PathVector(int digest, Known[] members, int[] delaysMicros, int[] costs, int[][] hops) {
+    private PathVector(int digest, KnownMember[] members, int[] delaysMicros, int[] costs, int[][] hops) {
         this.digest = digest;
         this.members = members;
         this.delaysMicros = delaysMicros;
@@ -23,7 +23,7 @@ final class PathVector {
     }
 
     /** Creates a vector from a refresh; {@code routes} must be in the order of {@code members}. */
-    static PathVector of(int digest, Known[] members, List<MeshMessage.Route> routes) {
+    static PathVector of(int digest, KnownMember[] members, List<MeshMessage.Route> routes) {
         int[] delays = new int[members.length];
         int[] costs = new int[members.length];
         int[][] hops = new int[members.length][];
@@ -43,12 +43,12 @@ final class PathVector {
         return members.length;
     }
 
-    boolean reaches(int position) {
+    boolean hasRoute(int position) {
         return costs[position] != MeshMessage.NO_ROUTE;
     }
 
     /** Whether the route to the member at {@code position} has {@code through} as an intermediate hop. */
-    boolean passes(int position, Known through) {
+    boolean passesThrough(int position, KnownMember through) {
         for (int hop : hops[position]) {
             if (members[hop] == through) {
                 return true;
@@ -58,13 +58,13 @@ final class PathVector {
     }
 
     /** Whether {@code first} is the next hop, possibly the destination itself, of the route at {@code position}. */
-    boolean beginsWith(int position, Known first) {
+    boolean hasNextHop(int position, KnownMember first) {
         int[] path = hops[position];
-        return reaches(position) && (path.length == 0 ? members[position] : members[path[0]]) == first;
+        return hasRoute(position) && (path.length == 0 ? members[position] : members[path[0]]) == first;
     }
 
     /** Returns the member's index in {@link #members}, or -1 if it is absent. */
-    int position(Known member) {
+    int indexOf(KnownMember member) {
         for (int i = 0; i < members.length; i++) {
             if (members[i] == member) {
                 return i;

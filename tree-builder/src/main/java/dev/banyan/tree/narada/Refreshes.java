@@ -18,7 +18,7 @@ final class Refreshes {
     private final MeshState state;
     private final Mesh mesh;
     /** Ring buffers of the last refreshes sent. A neighbour echoes a sequence number, which yields the round-trip time. */
-    private final long[] sequences = new long[SEQUENCES_KEPT];
+    private final long[] sentSequences = new long[SEQUENCES_KEPT];
 
     private final long[] sentNanos = new long[SEQUENCES_KEPT];
     private int next;
@@ -28,23 +28,23 @@ final class Refreshes {
         this.mesh = mesh;
     }
 
-    void send() {
-        state.updateAtNanos = MeshState.NEVER;
+    void sendToNeighbours() {
+        state.earlyRefreshNanos = MeshState.NEVER;
         if (state.neighbours.isEmpty()) {
             return;
         }
-        Known self = state.members.self();
+        KnownMember self = state.members.self();
         if (!state.leaving) {
             // Derived from the clock, so that it keeps increasing if this member leaves and rejoins.
             self.sequence = Math.max(self.sequence + 1, state.now / 1_000_000);
         }
-        sequences[next] = self.sequence;
+        sentSequences[next] = self.sequence;
         sentNanos[next] = state.now;
         next = (next + 1) % SEQUENCES_KEPT;
         int digest = state.members.digest();
-        List<NodeId> names = names();
+        List<NodeId> names = memberIds();
         List<MeshMessage.Route> routes = routes();
-        List<MeshMessage.Gone> gone = gone();
+        List<MeshMessage.Gone> gone = announceGone();
         int degree = state.degree();
         for (Neighbour neighbour : state.neighbours.values()) {
             boolean same = neighbour.sequenceHeard != 0 && neighbour.reportedDigest == digest;
@@ -76,26 +76,26 @@ final class Refreshes {
         if (neighbour == null) {
             return;
         }
-        hear(neighbour, refresh);
-        refresh.gone().forEach(state.members::gone);
+        updateNeighbour(neighbour, refresh);
+        refresh.gone().forEach(state.members::onGone);
         if (!state.neighbours.containsKey(from)) {
             return;
         }
-        Known[] destinations = destinations(neighbour, refresh);
+        KnownMember[] destinations = destinations(neighbour, refresh);
         if (destinations == null) {
             state.counters.outdated++;
-            state.updateSoon();
+            state.refreshSoon();
             return;
         }
         for (int i = 0; i < destinations.length; i++) {
             state.members.onGossip(destinations[i], refresh.routes().get(i).sequence());
         }
-        neighbour.vector = PathVector.of(refresh.digest(), destinations, refresh.routes());
-        state.routesDue = true;
+        neighbour.advertised = PathVector.of(refresh.digest(), destinations, refresh.routes());
+        state.routesStale = true;
     }
 
-    private void hear(Neighbour neighbour, MeshMessage.Refresh refresh) {
-        state.members.hear(neighbour.member.id);
+    private void updateNeighbour(Neighbour neighbour, MeshMessage.Refresh refresh) {
+        state.members.heardFrom(neighbour.member.id);
         neighbour.heardNanos = state.now;
         neighbour.member.degree = refresh.degree();
         neighbour.leaving |= refresh.leaving();
@@ -104,8 +104,8 @@ final class Refreshes {
         neighbour.sequenceHeardNanos = state.now;
         state.members.onGossip(neighbour.member, refresh.sequence());
         for (int i = 0; i < SEQUENCES_KEPT; i++) {
-            if (refresh.echo() != 0 && sequences[i] == refresh.echo()) {
-                state.sample(neighbour.member, state.now - sentNanos[i] - refresh.holdMicros() * 1000L);
+            if (refresh.echo() != 0 && sentSequences[i] == refresh.echo()) {
+                state.recordRtt(neighbour.member, state.now - sentNanos[i] - refresh.holdMicros() * 1000L);
             }
         }
     }
@@ -114,21 +114,21 @@ final class Refreshes {
      * Returns the members to which the refresh's routes lead. If the refresh omits its member list, the result is null
      * unless the digest matches this member's list or the neighbour's previous list.
      */
-    private Known @Nullable [] destinations(Neighbour neighbour, MeshMessage.Refresh refresh) {
+    private KnownMember @Nullable [] destinations(Neighbour neighbour, MeshMessage.Refresh refresh) {
         if (!refresh.members().isEmpty()) {
-            return refresh.members().stream().map(state.members::getOrAdd).toArray(Known[]::new);
+            return refresh.members().stream().map(state.members::getOrAdd).toArray(KnownMember[]::new);
         }
         int size = refresh.routes().size();
         if (refresh.digest() == state.members.digest() && size == state.members.listed().length) {
             return state.members.listed();
         }
-        PathVector before = neighbour.vector;
+        PathVector before = neighbour.advertised;
         return refresh.digest() == before.digest && size == before.size() ? before.members : null;
     }
 
-    private List<NodeId> names() {
+    private List<NodeId> memberIds() {
         List<NodeId> names = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        for (KnownMember member : state.members.listed()) {
             names.add(member.id);
         }
         return names;
@@ -136,24 +136,24 @@ final class Refreshes {
 
     private List<MeshMessage.Route> routes() {
         List<MeshMessage.Route> routes = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+        for (KnownMember member : state.members.listed()) {
             List<Integer> hops = new ArrayList<>();
-            for (Known hop : Routing.between(member)) {
-                hops.add(hop.position);
+            for (KnownMember hop : Routing.hopsTo(member)) {
+                hops.add(hop.listIndex);
             }
-            routes.add(new MeshMessage.Route(member.sequence, member.delayMicros, member.cost, hops));
+            routes.add(new MeshMessage.Route(member.sequence, member.delayMicros, member.routeCost, hops));
         }
         return routes;
     }
 
-    private List<MeshMessage.Gone> gone() {
+    private List<MeshMessage.Gone> announceGone() {
         List<MeshMessage.Gone> gone = new ArrayList<>();
-        for (Known member : state.members.all()) {
+        for (KnownMember member : state.members.all()) {
             if (member.isGone()
                     && member.goneAnnouncements < GONE_ANNOUNCEMENTS
                     && gone.size() < state.settings.memberLimit()) {
                 member.goneAnnouncements++;
-                gone.add(new MeshMessage.Gone(member.id, member.sequence, member.standing == Known.Standing.LEFT));
+                gone.add(new MeshMessage.Gone(member.id, member.sequence, member.status == KnownMember.Status.LEFT));
             }
         }
         if (state.leaving) {

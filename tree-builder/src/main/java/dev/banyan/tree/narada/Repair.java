@@ -23,52 +23,52 @@ final class Repair {
     }
 
     /** Called once per refresh interval. */
-    void beat() {
-        List<Known> suspects = suspects();
+    void checkSuspects() {
+        List<KnownMember> suspects = updateSuspects();
         int size = suspects.size();
         while (!suspects.isEmpty()
-                && state.now - suspects.get(0).suspectedNanos >= state.settings.memberTimeoutNanos()) {
-            check(suspects.remove(0));
+                && state.now - suspects.get(0).suspectedSinceNanos >= state.settings.memberTimeoutNanos()) {
+            requestRepairLink(suspects.remove(0));
         }
         if (!suspects.isEmpty() && isChosenToAct(size)) {
-            check(suspects.get(0));
+            requestRepairLink(suspects.get(0));
         }
         checkUnknownContacts();
     }
 
     /** Restarts all failure timeouts after this member's process has stalled, since silence then proves nothing. */
     void restartTimeouts() {
-        for (Known member : state.members.all()) {
-            member.freshNanos = state.now;
-            member.suspectedNanos = MeshState.NEVER;
+        for (KnownMember member : state.members.all()) {
+            member.lastAliveNanos = state.now;
+            member.suspectedSinceNanos = MeshState.NEVER;
         }
         for (Neighbour neighbour : state.neighbours.values()) {
             neighbour.heardNanos = state.now;
         }
     }
 
-    private List<Known> suspects() {
-        List<Known> suspects = new ArrayList<>();
-        for (Known member : state.members.listed()) {
+    private List<KnownMember> updateSuspects() {
+        List<KnownMember> suspects = new ArrayList<>();
+        for (KnownMember member : state.members.listed()) {
             if (!member.isLiving() || member == state.members.self() || state.neighbour(member) != null) {
                 continue;
             }
-            boolean silent = state.now - member.freshNanos > state.settings.memberTimeoutNanos();
-            if (silent && member.suspectedNanos == MeshState.NEVER) {
-                member.suspectedNanos = state.now;
+            boolean silent = state.now - member.lastAliveNanos > state.settings.memberTimeoutNanos();
+            if (silent && member.suspectedSinceNanos == MeshState.NEVER) {
+                member.suspectedSinceNanos = state.now;
             }
-            if (member.suspectedNanos != MeshState.NEVER && !mesh.isAsking(member)) {
+            if (member.suspectedSinceNanos != MeshState.NEVER && !mesh.isRequestPending(member)) {
                 suspects.add(member);
             }
         }
-        suspects.sort(Comparator.comparingLong(member -> member.suspectedNanos));
+        suspects.sort(Comparator.comparingLong(member -> member.suspectedSinceNanos));
         return suspects;
     }
 
-    private void check(Known member) {
+    private void requestRepairLink(KnownMember member) {
         // Restart the suspicion, so that other suspects come first if this one responds but refuses the link.
-        member.suspectedNanos = state.now;
-        mesh.request(member, MeshMessage.Purpose.REPAIR);
+        member.suspectedSinceNanos = state.now;
+        mesh.requestLink(member, MeshMessage.Purpose.REPAIR);
     }
 
     /** Occasionally requests a link to a contact that is not a live member: it is new, partitioned, or has failed. */
@@ -78,16 +78,16 @@ final class Repair {
         }
         List<NodeId> unknown = new ArrayList<>();
         for (NodeId contact : state.contacts) {
-            Known member = state.members.find(contact);
+            KnownMember member = state.members.find(contact);
             if (member == null || member.isGone()) {
                 unknown.add(contact);
             }
         }
         if (!unknown.isEmpty() && isChosenToAct(unknown.size())) {
             NodeId chosen = unknown.get(state.random.nextInt(unknown.size()));
-            Known member = state.members.find(chosen);
-            mesh.request(
-                    member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member,
+            KnownMember member = state.members.find(chosen);
+            mesh.requestLink(
+                    member == null ? new KnownMember(chosen, NaradaSettings.RTT_SAMPLES) : member,
                     MeshMessage.Purpose.REPAIR);
         }
     }

@@ -24,58 +24,61 @@ final class Routing {
      * hop towards that source (reverse-path forwarding).
      */
     void recompute() {
-        state.routesDue = false;
-        Known[] listed = state.members.listed();
-        @Nullable Known[] nextHops = new @Nullable Known[listed.length];
+        state.routesStale = false;
+        KnownMember[] listed = state.members.listed();
+        @Nullable KnownMember[] nextHops = new @Nullable KnownMember[listed.length];
         for (int i = 0; i < listed.length; i++) {
             nextHops[i] = nextHop(listed[i]);
         }
-        for (Known member : state.members.all()) {
-            member.cost = MeshMessage.NO_ROUTE;
+        for (KnownMember member : state.members.all()) {
+            member.routeCost = MeshMessage.NO_ROUTE;
             member.delayMicros = 0;
-            member.via = null;
+            member.nextHop = null;
         }
-        state.members.self().cost = 0;
+        state.members.self().routeCost = 0;
         for (Neighbour neighbour : state.neighbours.values()) {
             if (neighbour.linkMicros() > 0) {
-                offerRoutesOver(neighbour);
+                adoptCheaperRoutes(neighbour);
             }
         }
         for (int i = 0; i < listed.length; i++) {
             if (nextHops[i] != nextHop(listed[i])) {
-                state.updateSoon();
+                state.refreshSoon();
                 return;
             }
         }
     }
 
-    private static @Nullable Known nextHop(Known to) {
-        return to.via == null ? null : to.via.member;
+    private static @Nullable KnownMember nextHop(KnownMember to) {
+        return to.nextHop == null ? null : to.nextHop.member;
     }
 
-    private void offerRoutesOver(Neighbour neighbour) {
-        offerRoute(neighbour, neighbour.member, -1, neighbour.linkCost() + (neighbour.leaving ? transientCost(0) : 0));
-        PathVector vector = neighbour.vector;
+    private void adoptCheaperRoutes(Neighbour neighbour) {
+        adoptIfCheaper(
+                neighbour, neighbour.member, -1, neighbour.linkCost() + (neighbour.leaving ? leavingPenalty(0) : 0));
+        PathVector vector = neighbour.advertised;
         for (int i = 0; i < vector.size(); i++) {
-            Known to = vector.members[i];
-            if (!vector.reaches(i) || to == state.members.self() || to == neighbour.member) {
+            KnownMember to = vector.members[i];
+            if (!vector.hasRoute(i) || to == state.members.self() || to == neighbour.member) {
                 continue;
             }
             // Inspect the hops only if the lower bound shows that the route may be the cheapest.
-            int cost = isCheaper(leastCostOver(neighbour, i), to.cost) ? costOver(neighbour, i) : MeshMessage.NO_ROUTE;
+            int cost = isCheaper(costLowerBound(neighbour, i), to.routeCost)
+                    ? costOver(neighbour, i)
+                    : MeshMessage.NO_ROUTE;
             if (cost != MeshMessage.NO_ROUTE) {
-                offerRoute(neighbour, to, i, cost);
+                adoptIfCheaper(neighbour, to, i, cost);
             }
         }
     }
 
-    private static void offerRoute(Neighbour neighbour, Known to, int position, int cost) {
-        if (isCheaper(cost, to.cost)) {
-            int beyond = position < 0 ? 0 : neighbour.vector.delaysMicros[position];
-            to.cost = cost;
+    private static void adoptIfCheaper(Neighbour neighbour, KnownMember to, int position, int cost) {
+        if (isCheaper(cost, to.routeCost)) {
+            int beyond = position < 0 ? 0 : neighbour.advertised.delaysMicros[position];
+            to.routeCost = cost;
             to.delayMicros = Math.min(MeshMessage.MAX_COST, neighbour.linkMicros() + beyond);
-            to.via = neighbour;
-            to.viaPosition = position;
+            to.nextHop = neighbour;
+            to.indexAtNextHop = position;
         }
     }
 
@@ -84,15 +87,15 @@ final class Routing {
     }
 
     /** Returns a lower bound of {@link #costOver}, without inspecting the hops. */
-    private static int leastCostOver(Neighbour neighbour, int position) {
-        return (int) Math.min(MeshMessage.MAX_COST, (long) neighbour.vector.costs[position] + neighbour.linkCost());
+    private static int costLowerBound(Neighbour neighbour, int position) {
+        return (int) Math.min(MeshMessage.MAX_COST, (long) neighbour.advertised.costs[position] + neighbour.linkCost());
     }
 
     private int costOver(Neighbour neighbour, int position) {
-        PathVector vector = neighbour.vector;
+        PathVector vector = neighbour.advertised;
         boolean leaving = neighbour.leaving;
         for (int hop : vector.hops[position]) {
-            Known through = vector.members[hop];
+            KnownMember through = vector.members[hop];
             boolean lingers = state.members.isLingering(through);
             if (through == state.members.self() || (!through.isLiving() && !lingers)) {
                 return MeshMessage.NO_ROUTE;
@@ -100,25 +103,25 @@ final class Routing {
             leaving |= lingers;
         }
         int cost = vector.costs[position];
-        long sum = (long) cost + neighbour.linkCost() + (leaving ? transientCost(cost) : 0);
+        long sum = (long) cost + neighbour.linkCost() + (leaving ? leavingPenalty(cost) : 0);
         return (int) Math.min(MeshMessage.MAX_COST, sum);
     }
 
     /** Returns the penalty for a route through a leaving member; 0 if the cost already includes it. */
-    private static int transientCost(int cost) {
-        return cost >= MeshMessage.TRANSIENT_COST ? 0 : MeshMessage.TRANSIENT_COST;
+    private static int leavingPenalty(int cost) {
+        return cost >= MeshMessage.LEAVING_PENALTY ? 0 : MeshMessage.LEAVING_PENALTY;
     }
 
     /** Returns the members between this member and the destination, next hop first. */
-    static List<Known> between(Known to) {
-        Neighbour via = to.via;
+    static List<KnownMember> hopsTo(KnownMember to) {
+        Neighbour via = to.nextHop;
         if (via == null || via.member == to) {
             return List.of();
         }
-        List<Known> path = new ArrayList<>();
+        List<KnownMember> path = new ArrayList<>();
         path.add(via.member);
-        for (int hop : via.vector.hops[to.viaPosition]) {
-            path.add(via.vector.members[hop]);
+        for (int hop : via.advertised.hops[to.indexAtNextHop]) {
+            path.add(via.advertised.members[hop]);
         }
         return path;
     }
@@ -129,14 +132,14 @@ final class Routing {
      */
     int consensusCost(Neighbour neighbour) {
         int ours = 0;
-        for (Known member : state.members.listed()) {
-            if (member.via == neighbour) {
+        for (KnownMember member : state.members.listed()) {
+            if (member.nextHop == neighbour) {
                 ours++;
             }
         }
         int theirs = 0;
-        for (int i = 0; i < neighbour.vector.size(); i++) {
-            if (neighbour.vector.beginsWith(i, state.members.self())) {
+        for (int i = 0; i < neighbour.advertised.size(); i++) {
+            if (neighbour.advertised.hasNextHop(i, state.members.self())) {
                 theirs++;
             }
         }
@@ -150,9 +153,9 @@ final class Routing {
     boolean hasDetour(Neighbour neighbour) {
         for (Neighbour other : state.neighbours.values()) {
             if (other != neighbour && !other.leaving) {
-                int position = other.vector.position(neighbour.member);
+                int position = other.advertised.indexOf(neighbour.member);
                 if (position >= 0
-                        && other.vector.reaches(position)
+                        && other.advertised.hasRoute(position)
                         && costOver(other, position) != MeshMessage.NO_ROUTE) {
                     return true;
                 }
@@ -166,16 +169,16 @@ final class Routing {
      * the link contributes its saving as a fraction of the alternative route's cost, or 1 if there is no alternative.
      * If the neighbour has more routes over the link than this member has, the sum is scaled up in proportion.
      */
-    double loss(Neighbour neighbour) {
+    double lossIfDropped(Neighbour neighbour) {
         int[] detours = costsWithout(neighbour);
-        Known[] listed = state.members.listed();
+        KnownMember[] listed = state.members.listed();
         double loss = 0;
         int ours = 0;
         for (int i = 0; i < listed.length; i++) {
-            if (listed[i].via == neighbour) {
+            if (listed[i].nextHop == neighbour) {
                 ours++;
                 int detour = detours[i];
-                loss += detour == MeshMessage.NO_ROUTE ? 1 : (detour - listed[i].cost) / (double) detour;
+                loss += detour == MeshMessage.NO_ROUTE ? 1 : (detour - listed[i].routeCost) / (double) detour;
             }
         }
         return loss * Math.max(1, consensusCost(neighbour) / (double) Math.max(1, ours));
@@ -188,16 +191,16 @@ final class Routing {
             if (other == excluded || other.linkMicros() == 0) {
                 continue;
             }
-            for (int i = 0; i < other.vector.size(); i++) {
-                Known to = other.vector.members[i];
-                if (!other.vector.reaches(i)
+            for (int i = 0; i < other.advertised.size(); i++) {
+                KnownMember to = other.advertised.members[i];
+                if (!other.advertised.hasRoute(i)
                         || !to.isLiving()
-                        || !isCheaper(leastCostOver(other, i), costs[to.position])) {
+                        || !isCheaper(costLowerBound(other, i), costs[to.listIndex])) {
                     continue;
                 }
                 int cost = costOver(other, i);
-                if (cost != MeshMessage.NO_ROUTE && isCheaper(cost, costs[to.position])) {
-                    costs[to.position] = cost;
+                if (cost != MeshMessage.NO_ROUTE && isCheaper(cost, costs[to.listIndex])) {
+                    costs[to.listIndex] = cost;
                 }
             }
         }
@@ -205,17 +208,17 @@ final class Routing {
     }
 
     /**
-     * Returns the neighbour with the lowest {@link #loss} whose link may be dropped, or null.
+     * Returns the neighbour with the lowest {@link #lossIfDropped} whose link may be dropped, or null.
      *
-     * @param settledBeforeNanos links that were created after this time are kept
+     * @param trialCutoffNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour lowestLoss(long settledBeforeNanos) {
+    Neighbour lowestLossLink(long trialCutoffNanos) {
         Neighbour least = null;
         double leastLoss = Double.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, settledBeforeNanos)) {
-                double loss = loss(neighbour);
+            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, trialCutoffNanos)) {
+                double loss = lossIfDropped(neighbour);
                 if (loss < leastLoss) {
                     least = neighbour;
                     leastLoss = loss;
@@ -225,11 +228,11 @@ final class Routing {
         return least;
     }
 
-    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long settledBeforeNanos) {
+    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long trialCutoffNanos) {
         return !neighbour.leaving
                 && !state.isNear(neighbour.member)
                 && neighbour.member.degree > neighbourDegreeMin
-                && neighbour.sinceNanos <= settledBeforeNanos
+                && neighbour.createdNanos <= trialCutoffNanos
                 && hasDetour(neighbour);
     }
 
@@ -237,14 +240,14 @@ final class Routing {
      * Returns the neighbour with the lowest {@link #consensusCost} whose link may be dropped, or null.
      *
      * @param neighbourDegreeMin the link is kept if the neighbour has no more than this many links
-     * @param settledBeforeNanos links that were created after this time are kept
+     * @param trialCutoffNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour leastUseful(int neighbourDegreeMin, long settledBeforeNanos) {
+    Neighbour leastUsedLink(int neighbourDegreeMin, long trialCutoffNanos) {
         Neighbour least = null;
         int leastCost = Integer.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, neighbourDegreeMin, settledBeforeNanos)) {
+            if (mayDrop(neighbour, neighbourDegreeMin, trialCutoffNanos)) {
                 int cost = consensusCost(neighbour);
                 if (cost < leastCost) {
                     least = neighbour;

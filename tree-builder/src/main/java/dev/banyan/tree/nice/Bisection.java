@@ -18,12 +18,12 @@ final class Bisection {
     private Bisection() {}
 
     /** Returns a flag for each member index. Members with the same flag are in the same half. */
-    static boolean[] halves(Cluster cluster) {
-        return cluster.size() <= EXACT_SIZE_MAX ? exact(cluster) : greedy(cluster);
+    static boolean[] split(Cluster cluster) {
+        return cluster.size() <= EXACT_SIZE_MAX ? splitExactly(cluster) : splitByPoles(cluster);
     }
 
     /** Returns the indices of the members of one half. */
-    static int[] half(boolean[] halves, boolean which) {
+    static int[] indicesOfHalf(boolean[] halves, boolean which) {
         int[] subset = new int[halves.length];
         int count = 0;
         for (int i = 0; i < halves.length; i++) {
@@ -34,7 +34,7 @@ final class Bisection {
         return Arrays.copyOf(subset, count);
     }
 
-    private static boolean[] exact(Cluster cluster) {
+    private static boolean[] splitExactly(Cluster cluster) {
         int size = cluster.size();
         long best = Long.MAX_VALUE;
         boolean[] bestHalves = new boolean[size];
@@ -58,14 +58,14 @@ final class Bisection {
 
     /** Returns a cost that orders partitions by the larger radius, then by the sum of both radii. */
     private static long cost(Cluster cluster, boolean[] halves) {
-        int[] one = half(halves, true);
-        int[] two = half(halves, false);
+        int[] one = indicesOfHalf(halves, true);
+        int[] two = indicesOfHalf(halves, false);
         long radiusOne = cluster.radius(cluster.centre(one), one);
         long radiusTwo = cluster.radius(cluster.centre(two), two);
         return (Math.max(radiusOne, radiusTwo) << 31) + radiusOne + radiusTwo;
     }
 
-    private static boolean[] greedy(Cluster cluster) {
+    private static boolean[] splitByPoles(Cluster cluster) {
         int size = cluster.size();
         int poleOne = 0;
         int poleTwo = 1;

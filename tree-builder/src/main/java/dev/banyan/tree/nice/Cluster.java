@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */
-    private static final int FAR_MICROS = 10_000_000;
+    private static final int UNKNOWN_MICROS = 10_000_000;
     /** The value in {@link #heardNanos} for a member that is known to be dead. */
     private static final long DEAD = Long.MIN_VALUE / 2;
 
@@ -28,18 +28,18 @@ final class Cluster {
     private Peer[] peers = new Peer[0];
     private long[] heardNanos = new long[0];
     /** Row i holds the distances that member i has reported; 0 if unknown. */
-    private int[][] micros = new int[0][0];
+    private int[][] distanceMicros = new int[0][0];
     /** The cached result of {@link #roster()}; null if the members have changed since it was built. */
     private @Nullable ClusterRoster roster;
 
     private int digest;
     private int selfIndex;
-    private Optional<ClusterRoster> above = Optional.empty();
-    private Peer[] abovePeers = new Peer[0];
+    private Optional<ClusterRoster> superCluster = Optional.empty();
+    private Peer[] superPeers = new Peer[0];
     /** The distances that this member last sent in a heartbeat, for detecting changes. */
     int[] sentMicros = new int[0];
     /** The heartbeat intervals since the members or the leader changed. Optional changes, such as a merge, wait for a few of them. */
-    int quietBeats;
+    int stableBeats;
     /** The number of upcoming heartbeats that must carry the full member list. */
     int fullBeatsLeft;
     /** The time at which a changed member list is sent ahead of the next heartbeat. */
@@ -86,12 +86,12 @@ final class Cluster {
         for (int i = 0; i < size; i++) {
             NodeId id = sorted.get(i);
             old[i] = indexOf(id);
-            newPeers[i] = old[i] >= 0 ? peers[old[i]] : state.peers.get(id);
+            newPeers[i] = old[i] >= 0 ? peers[old[i]] : state.peers.getOrAdd(id);
             newHeard[i] = old[i] >= 0 ? heardNanos[old[i]] : state.now;
         }
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < size; j++) {
-                newMicros[i][j] = old[i] >= 0 && old[j] >= 0 ? micros[old[i]][old[j]] : 0;
+                newMicros[i][j] = old[i] >= 0 && old[j] >= 0 ? distanceMicros[old[i]][old[j]] : 0;
             }
         }
         // Reuse the list from the leader's message, so that all members of a simulated cluster share one list.
@@ -99,11 +99,11 @@ final class Cluster {
         ids = members.toArray(new NodeId[0]);
         peers = newPeers;
         heardNanos = newHeard;
-        micros = newMicros;
+        distanceMicros = newMicros;
         digest = digestOf(members);
         selfIndex = indexOf(state.self);
         sentMicros = new int[0];
-        quietBeats = 0;
+        stableBeats = 0;
         state.offersDue = true;
     }
 
@@ -117,23 +117,23 @@ final class Cluster {
 
     void drop(NodeId node) {
         if (contains(node) && !node.equals(state.self)) {
-            setMembers(without(node));
+            setMembers(membersWithout(node));
         }
     }
 
-    List<NodeId> without(NodeId node) {
+    List<NodeId> membersWithout(NodeId node) {
         List<NodeId> rest = new ArrayList<>(members);
         rest.remove(node);
         return rest;
     }
 
     /** Switches to a new leader, which may be this member. */
-    void follow(NodeId newLeader, long newTerm) {
+    void setLeader(NodeId newLeader, long newTerm) {
         leader = newLeader;
         term = newTerm;
-        quietBeats = 0;
-        leaderHeard();
-        if (isLed()) {
+        stableBeats = 0;
+        markLeaderHeard();
+        if (isLedBySelf()) {
             restartMemberTimeouts();
             announceSoon(0);
         } else {
@@ -142,12 +142,12 @@ final class Cluster {
     }
 
     /** Records a heartbeat of the leader, and cancels this member's pending attempt to replace the leader. */
-    void leaderHeard() {
+    void markLeaderHeard() {
         leaderHeardNanos = state.now;
         takeoverAtNanos = NiceState.NEVER;
     }
 
-    boolean isLed() {
+    boolean isLedBySelf() {
         return leader.equals(state.self);
     }
 
@@ -192,7 +192,7 @@ final class Cluster {
         return -1;
     }
 
-    void heard(int index) {
+    void markHeard(int index) {
         heardNanos[index] = state.now;
     }
 
@@ -228,26 +228,26 @@ final class Cluster {
         announceAtNanos = Math.min(announceAtNanos, state.now + delayNanos);
     }
 
-    /** Returns the super-cluster as reported by the leader. The leader itself uses {@link NiceState#above}. */
-    Optional<ClusterRoster> above() {
-        return above;
+    /** Returns the super-cluster as reported by the leader. The leader itself uses {@link NiceState#superClusterOf}. */
+    Optional<ClusterRoster> superCluster() {
+        return superCluster;
     }
 
-    void setAbove(Optional<ClusterRoster> roster) {
-        if (above.equals(roster)) {
+    void setSuperCluster(Optional<ClusterRoster> roster) {
+        if (superCluster.equals(roster)) {
             return;
         }
-        above = roster;
+        superCluster = roster;
         List<NodeId> ids = roster.map(ClusterRoster::members).orElse(List.of());
-        abovePeers = new Peer[ids.size()];
-        for (int i = 0; i < abovePeers.length; i++) {
-            abovePeers[i] = state.peers.get(ids.get(i));
+        superPeers = new Peer[ids.size()];
+        for (int i = 0; i < superPeers.length; i++) {
+            superPeers[i] = state.peers.getOrAdd(ids.get(i));
         }
         state.offersDue = true;
     }
 
-    Peer[] abovePeers() {
-        return abovePeers;
+    Peer[] superPeers() {
+        return superPeers;
     }
 
     ClusterRoster roster() {
@@ -261,7 +261,7 @@ final class Cluster {
 
     /** Copies this member's measurements into its row of the matrix, and returns that row. */
     int[] refreshOwnRow() {
-        int[] row = micros[selfIndex];
+        int[] row = distanceMicros[selfIndex];
         for (int i = 0; i < row.length; i++) {
             row[i] = i == selfIndex ? 0 : peers[i].rttMicros();
         }
@@ -269,15 +269,15 @@ final class Cluster {
     }
 
     void setRow(int index, Distances distances) {
-        distances.copyTo(micros[index]);
-        micros[index][index] = 0;
+        distances.copyTo(distanceMicros[index]);
+        distanceMicros[index][index] = 0;
     }
 
     /** Whether, for every pair of members, at least one of the two has reported their distance. */
-    boolean isComplete() {
-        for (int i = 0; i < micros.length; i++) {
-            for (int j = i + 1; j < micros.length; j++) {
-                if (micros[i][j] == 0 && micros[j][i] == 0) {
+    boolean hasAllDistances() {
+        for (int i = 0; i < distanceMicros.length; i++) {
+            for (int j = i + 1; j < distanceMicros.length; j++) {
+                if (distanceMicros[i][j] == 0 && distanceMicros[j][i] == 0) {
                     return false;
                 }
             }
@@ -287,19 +287,19 @@ final class Cluster {
 
     /**
      * Returns the round-trip time between two members in microseconds. If neither has reported it, the time is estimated as
-     * the path through this member, or as {@link #FAR_MICROS} if that is unknown too.
+     * the path through this member, or as {@link #UNKNOWN_MICROS} if that is unknown too.
      */
     int distance(int a, int b) {
         if (a == b) {
             return 0;
         }
-        int known = smallestKnown(micros[a][b], micros[b][a]);
+        int known = smallestKnown(distanceMicros[a][b], distanceMicros[b][a]);
         if (known > 0) {
             return known;
         }
-        int toA = smallestKnown(micros[selfIndex][a], micros[a][selfIndex]);
-        int toB = smallestKnown(micros[selfIndex][b], micros[b][selfIndex]);
-        return toA > 0 && toB > 0 ? toA + toB : FAR_MICROS;
+        int toA = smallestKnown(distanceMicros[selfIndex][a], distanceMicros[a][selfIndex]);
+        int toB = smallestKnown(distanceMicros[selfIndex][b], distanceMicros[b][selfIndex]);
+        return toA > 0 && toB > 0 ? toA + toB : UNKNOWN_MICROS;
     }
 
     private static int smallestKnown(int x, int y) {

@@ -15,8 +15,11 @@ public record ClusterRoster(int layer, long term, NodeId leader, List<NodeId> me
         members = List.copyOf(members);
     }
 
-    boolean isWithin(NiceLimits limits) {
-        return limits.layer(layer) && limits.term(term) && !members.isEmpty() && limits.members(members);
+    boolean isValid(NiceLimits limits) {
+        return limits.isValidLayer(layer)
+                && limits.isValidTerm(term)
+                && !members.isEmpty()
+                && limits.isValidList(members);
     }
 
     int wireBytes() {

@@ -27,12 +27,12 @@ final class HeartBeats {
     }
 
     /** Sends one round of heartbeats in all layers. */
-    void beat() {
+    void sendRound() {
         beats++;
         boolean full = beats % NiceSettings.FULL_BEAT_EVERY == 0;
         for (Cluster cluster : state.layers) {
-            cluster.quietBeats++;
-            beat(cluster, full);
+            cluster.stableBeats++;
+            sendRound(cluster, full);
         }
     }
 
@@ -51,10 +51,10 @@ final class HeartBeats {
     }
 
     /** Sends a full heartbeat in each cluster whose changed member list is due to be announced. */
-    void announceDue() {
+    void sendDueAnnouncements() {
         for (Cluster cluster : state.layers) {
             if (cluster.announceAtNanos <= state.now) {
-                beat(cluster, true);
+                sendRound(cluster, true);
             }
         }
     }
@@ -68,7 +68,7 @@ final class HeartBeats {
     }
 
     /** Confirms a member's admission by immediately sending it a heartbeat with the full member list. */
-    void welcome(Cluster cluster, NodeId member) {
+    void confirmAdmission(Cluster cluster, NodeId member) {
         int index = cluster.indexOf(member);
         send(cluster, index, state.nextSequence(), Distances.NONE, cluster.members());
     }
@@ -97,10 +97,10 @@ final class HeartBeats {
         peer.gone = false;
         peer.sequenceHeard = pulse.sequence();
         peer.sequenceHeardNanos = state.now;
-        cluster.heard(index);
+        cluster.markHeard(index);
         long sent = state.sentNanos(pulse.echo());
         if (sent >= 0) {
-            state.sample(peer, state.now - sent - pulse.holdMicros() * 1000L);
+            state.recordRtt(peer, state.now - sent - pulse.holdMicros() * 1000L);
         }
         Distances distances = pulse.distances();
         if (pulse.digest() == cluster.digest() && distances.size() == cluster.size()) {
@@ -109,30 +109,30 @@ final class HeartBeats {
     }
 
     /** Adopts the member list and the super-cluster from the leader's heartbeat, and probes unmeasured peers. */
-    void adopt(Cluster cluster, NiceMessage.LeaderHeartBeat beat) {
+    void adoptMemberList(Cluster cluster, NiceMessage.LeaderHeartBeat beat) {
         cluster.setMembers(beat.members());
-        cluster.setAbove(beat.above());
+        cluster.setSuperCluster(beat.above());
         cluster.readmitAtNanos = NiceState.NEVER;
-        measureUnknown(cluster);
+        probeUnmeasured(cluster);
     }
 
     /** Probes the members of a cluster and of its super-cluster whose distance is unknown. */
-    void measureUnknown(Cluster cluster) {
+    void probeUnmeasured(Cluster cluster) {
         for (int i = 0; i < cluster.size(); i++) {
-            measureIfUnknown(cluster.peer(i));
+            probeIfUnmeasured(cluster.peer(i));
         }
-        for (Peer peer : cluster.abovePeers()) {
-            measureIfUnknown(peer);
+        for (Peer peer : cluster.superPeers()) {
+            probeIfUnmeasured(peer);
         }
     }
 
-    private void measureIfUnknown(Peer peer) {
+    private void probeIfUnmeasured(Peer peer) {
         if (!peer.rtt.isKnown()) {
             state.probe(peer);
         }
     }
 
-    private void beat(Cluster cluster, boolean forceFull) {
+    private void sendRound(Cluster cluster, boolean forceFull) {
         boolean full = forceFull || cluster.fullBeatsLeft > 0;
         cluster.fullBeatsLeft = Math.max(0, cluster.fullBeatsLeft - 1);
         cluster.announceAtNanos = NiceState.NEVER;
@@ -147,7 +147,7 @@ final class HeartBeats {
         }
         List<NodeId> members = full ? cluster.members() : List.of();
         int sequence = state.nextSequence();
-        boolean toAll = full || !distances.isEmpty() || cluster.isLed();
+        boolean toAll = full || !distances.isEmpty() || cluster.isLedBySelf();
         for (int i = 0; i < cluster.size(); i++) {
             if (i != cluster.selfIndex() && (toAll || cluster.peer(i).id.equals(cluster.leader))) {
                 send(cluster, i, sequence, distances, members);
@@ -162,8 +162,8 @@ final class HeartBeats {
                 : (int) Math.min(Integer.MAX_VALUE, (state.now - peer.sequenceHeardNanos) / 1000);
         NiceMessage.Pulse pulse =
                 new NiceMessage.Pulse(cluster.layer, cluster.digest(), sequence, peer.sequenceHeard, hold, distances);
-        if (cluster.isLed()) {
-            Optional<ClusterRoster> above = members.isEmpty() ? Optional.empty() : aboveOf(cluster);
+        if (cluster.isLedBySelf()) {
+            Optional<ClusterRoster> above = members.isEmpty() ? Optional.empty() : superClusterToAnnounce(cluster);
             state.send(peer.id, new NiceMessage.LeaderHeartBeat(pulse, cluster.term, members, above));
         } else {
             state.send(peer.id, new NiceMessage.HeartBeat(pulse));
@@ -174,9 +174,9 @@ final class HeartBeats {
      * Returns the super-cluster to announce. While this leader is still joining a super-cluster, it announces the last
      * one that it knew. If this leader fails, the member that replaces it then knows where to join.
      */
-    private Optional<ClusterRoster> aboveOf(Cluster cluster) {
-        Optional<ClusterRoster> above = state.above(cluster);
-        return above.isPresent() || !join.wants(cluster.layer + 1) ? above : cluster.above();
+    private Optional<ClusterRoster> superClusterToAnnounce(Cluster cluster) {
+        Optional<ClusterRoster> above = state.superClusterOf(cluster);
+        return above.isPresent() || !join.isJoining(cluster.layer + 1) ? above : cluster.superCluster();
     }
 
     private static boolean distancesChanged(int[] sent, int[] row) {

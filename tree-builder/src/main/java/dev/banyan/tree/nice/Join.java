@@ -15,12 +15,12 @@ import java.util.Optional;
  *
  * <p>To find the top leader, a walk asks the {@link Rendezvous}. Every second walk asks a random member instead, in case the
  * rendezvous has failed, and the rendezvous itself always asks a random member. A failed walk is repeated after a pause: indefinitely
- * in layer 0, and {@link #MAX_FAILURES_OF_A_LEADER} times in a higher layer.
+ * in layer 0, and {@link #LEADER_RETRIES_MAX} times in a higher layer.
  */
 final class Join {
     private static final int MAX_BACKOFF_DOUBLINGS = 3;
     /** After this many retries, a leader acts as a top leader. {@link Rendezvous} merges the hierarchies later. */
-    private static final int MAX_FAILURES_OF_A_LEADER = 3;
+    private static final int LEADER_RETRIES_MAX = 3;
 
     /** {@code ASKING} awaits the response to a query, {@code ENTERING} awaits admission, and {@code PAUSED} awaits a retry. */
     private enum Step {
@@ -55,7 +55,7 @@ final class Join {
     }
 
     /** Whether this member is waiting for admission to a cluster in the given layer. */
-    boolean wants(int wantedLayer) {
+    boolean isJoining(int wantedLayer) {
         return isActive() && layer == wantedLayer && isNeeded();
     }
 
@@ -98,7 +98,7 @@ final class Join {
         hops = 0;
         hints.clear();
         state.counters.walks++;
-        ask(topLeader, NiceMessage.TOP);
+        sendQuery(topLeader, NiceMessage.TOP);
     }
 
     void stop() {
@@ -117,7 +117,7 @@ final class Join {
             if (step == Step.PAUSED) {
                 tryNextHintOrWalk();
             } else {
-                fail();
+                attemptFailed();
             }
         }
     }
@@ -131,24 +131,24 @@ final class Join {
         if (step != Step.ASKING || reply.nonce() != nonce || !from.equals(asked)) {
             state.counters.outdated++;
         } else if (reply.members().isEmpty()) {
-            redirected(reply.leader());
+            followRedirect(reply.leader());
         } else if (reply.layer() == layer || reply.layer() == layer - 1) {
             requestAdmission(reply.leader());
         } else if (reply.layer() < layer) {
             // The responder's hierarchy has too few layers. Its top leader must join this member's hierarchy instead.
-            fail();
+            attemptFailed();
         } else {
             probeAll(reply.members(), reply.layer());
         }
     }
 
-    void onProbed(NodeId from) {
+    void onProbeReply(NodeId from) {
         if (step == Step.PROBING && probed.contains(from)) {
             probed = List.of();
             if (probedLayer - 1 == layer) {
                 requestAdmission(from);
             } else {
-                ask(from, probedLayer - 1);
+                sendQuery(from, probedLayer - 1);
             }
         }
     }
@@ -162,14 +162,14 @@ final class Join {
                     return;
                 }
             }
-            fail();
+            attemptFailed();
         }
     }
 
     /** Continues the join at the top leader that the rendezvous has named. That leader must not be this member. */
-    void onTopKnown(NodeId top) {
+    void onTopLeaderKnown(NodeId top) {
         if (step == Step.ASKING_RENDEZVOUS) {
-            ask(top, NiceMessage.TOP);
+            sendQuery(top, NiceMessage.TOP);
         }
     }
 
@@ -204,40 +204,40 @@ final class Join {
         boolean avoidRendezvous = failures % 2 == 1 && state.contacts.size() > 1;
         if (avoidRendezvous || rendezvous.isEmpty() || rendezvous.get().equals(state.self)) {
             if (state.contacts.isEmpty()) {
-                fail();
+                attemptFailed();
             } else {
-                ask(state.contacts.get(state.random.nextInt(state.contacts.size())), NiceMessage.TOP);
+                sendQuery(state.contacts.get(state.random.nextInt(state.contacts.size())), NiceMessage.TOP);
             }
         } else if (layer == 0) {
-            ask(rendezvous.get(), NiceMessage.TOP);
+            sendQuery(rendezvous.get(), NiceMessage.TOP);
         } else {
             step = Step.ASKING_RENDEZVOUS;
-            waitForAnswer();
+            startTimeout();
             state.send(rendezvous.get(), new NiceMessage.PollRendezvous(layer - 1, state.layers.get(layer - 1).term));
         }
     }
 
-    private void redirected(NodeId to) {
+    private void followRedirect(NodeId to) {
         if (to.equals(state.self) && layer > 0) {
             // The redirects lead back here, so the queried node considers this member the top leader.
             stop();
         } else if (to.equals(state.self) || hops++ >= maxHops()) {
-            fail();
+            attemptFailed();
         } else {
-            ask(to, askedLayer);
+            sendQuery(to, askedLayer);
         }
     }
 
-    private void ask(NodeId whom, int ofLayer) {
+    private void sendQuery(NodeId whom, int ofLayer) {
         if (whom.equals(state.self)) {
-            fail();
+            attemptFailed();
             return;
         }
         step = Step.ASKING;
         asked = whom;
         askedLayer = ofLayer;
         nonce = state.nextNonce();
-        waitForAnswer();
+        startTimeout();
         state.send(whom, new NiceMessage.Query(nonce, ofLayer));
     }
 
@@ -245,33 +245,33 @@ final class Join {
         step = Step.PROBING;
         probed = members;
         probedLayer = ofLayer;
-        waitForAnswer();
+        startTimeout();
         for (NodeId member : members) {
-            state.probe(state.peers.get(member));
+            state.probe(state.peers.getOrAdd(member));
         }
     }
 
     private void requestAdmission(NodeId leader) {
         if (leader.equals(state.self)) {
-            fail();
+            attemptFailed();
             return;
         }
         step = Step.ENTERING;
         asked = leader;
-        waitForAnswer();
+        startTimeout();
         state.send(leader, new NiceMessage.JoinCluster(layer));
     }
 
-    private void waitForAnswer() {
+    private void startTimeout() {
         deadlineNanos = state.now + state.queryTimeoutNanos();
     }
 
-    private void fail() {
+    private void attemptFailed() {
         if (!hints.isEmpty()) {
             tryNextHintOrWalk();
             return;
         }
-        if (layer > 0 && failures >= MAX_FAILURES_OF_A_LEADER) {
+        if (layer > 0 && failures >= LEADER_RETRIES_MAX) {
             stop();
             return;
         }

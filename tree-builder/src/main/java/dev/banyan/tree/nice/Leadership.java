@@ -14,7 +14,7 @@ import java.util.Optional;
  * repairs them all. In the paper, the new leader inherits one layer, and each layer above holds an election.
  */
 final class Leadership {
-    private static final int QUIET_BEATS = 3;
+    private static final int STABLE_BEATS_MIN = 3;
 
     private final NiceState state;
     private final Join join;
@@ -30,10 +30,10 @@ final class Leadership {
         this.rendezvous = rendezvous;
     }
 
-    /** Transfers the leadership of at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isWorthIt}. */
-    void beat() {
+    /** Transfers the leadership of at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isGainSufficient}. */
+    void transferIfWorthwhile() {
         for (Cluster cluster : state.layers) {
-            if (cluster.isLed() && recentre(cluster)) {
+            if (cluster.isLedBySelf() && tryTransferToCentre(cluster)) {
                 return;
             }
         }
@@ -46,19 +46,19 @@ final class Leadership {
         if (layer < state.layers.size()) {
             Cluster cluster = state.layers.get(layer);
             if (cluster.leader.equals(from)) {
-                fromOwnLeader(cluster, from, beat, includesSelf);
+                onOwnLeaderBeat(cluster, from, beat, includesSelf);
                 return true;
             } else if (includesSelf) {
-                fromOtherLeader(cluster, from, beat);
+                onOtherLeaderBeat(cluster, from, beat);
             } else {
                 heartBeats.onHeartBeat(from, beat.pulse());
             }
         } else if (includesSelf) {
-            if (join.wants(layer)) {
+            if (join.isJoining(layer)) {
                 join.stop();
                 Cluster cluster = new Cluster(state, layer, from, beat.term(), beat.members());
                 state.layers.add(cluster);
-                heartBeats.adopt(cluster, beat);
+                heartBeats.adoptMemberList(cluster, beat);
                 heartBeats.applyPulse(cluster, from, beat.pulse());
             } else {
                 state.send(from, new NiceMessage.Remove(layer));
@@ -78,18 +78,18 @@ final class Leadership {
         }
         Cluster cluster = state.layers.get(lowest.layer());
         cluster.setMembers(lowest.members());
-        cluster.follow(state.self, Math.max(lowest.term(), cluster.term + 1));
+        cluster.setLeader(state.self, Math.max(lowest.term(), cluster.term + 1));
         for (ClusterRoster roster : transfer.led().subList(1, transfer.led().size())) {
             Cluster upper = new Cluster(state, roster.layer(), state.self, roster.term(), roster.members());
             state.layers.add(upper);
             upper.announceSoon(0);
-            heartBeats.measureUnknown(upper);
+            heartBeats.probeUnmeasured(upper);
         }
-        joinAbove(transfer.above());
+        joinSuperCluster(transfer.above());
     }
 
     /** Makes a new leader join the given super-cluster or, if there is none, ask the rendezvous where to join. */
-    void joinAbove(Optional<ClusterRoster> above) {
+    void joinSuperCluster(Optional<ClusterRoster> above) {
         if (above.isPresent()) {
             join.start(state.layers.size(), above);
         } else {
@@ -99,57 +99,57 @@ final class Leadership {
     }
 
     /** Gracefully leaves the given layer and all layers above it. */
-    void leaveFrom(int layer) {
+    void leaveLayersFrom(int layer) {
         if (layer >= state.layers.size()) {
             return;
         }
         Cluster cluster = state.layers.get(layer);
-        if (!cluster.isLed()) {
+        if (!cluster.isLedBySelf()) {
             announceRemoval(cluster, cluster.members());
-            state.truncate(layer);
+            state.dropLayersFrom(layer);
         } else if (cluster.size() == 1) {
-            leaveFrom(layer + 1);
-            state.truncate(layer);
+            leaveLayersFrom(layer + 1);
+            state.dropLayersFrom(layer);
         } else {
             cluster.refreshOwnRow();
-            List<NodeId> rest = cluster.without(state.self);
+            List<NodeId> rest = cluster.membersWithout(state.self);
             handOver(layer, cluster.centreWithout(state.self), false);
             announceRemoval(cluster, rest);
         }
     }
 
-    private void fromOwnLeader(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat, boolean includesSelf) {
+    private void onOwnLeaderBeat(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat, boolean includesSelf) {
         if (!beat.members().isEmpty() && !includesSelf) {
             state.counters.outdated++;
             return;
         }
-        cluster.leaderHeard();
+        cluster.markLeaderHeard();
         cluster.term = Math.max(cluster.term, beat.term());
         if (includesSelf) {
-            heartBeats.adopt(cluster, beat);
+            heartBeats.adoptMemberList(cluster, beat);
         }
         heartBeats.applyPulse(cluster, from, beat.pulse());
     }
 
-    private void fromOtherLeader(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat) {
+    private void onOtherLeaderBeat(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat) {
         boolean newer =
                 beat.term() > cluster.term || (beat.term() == cluster.term && from.compareTo(cluster.leader) < 0);
-        boolean wanted = !cluster.isLed()
+        boolean wanted = !cluster.isLedBySelf()
                 && (refinement.isMovingTo(cluster.layer, from) || cluster.takeoverAtNanos != NiceState.NEVER);
-        if (refinement.hasLeft(cluster.layer, from) || !(wanted || newer)) {
+        if (refinement.hasRecentlyLeft(cluster.layer, from) || !(wanted || newer)) {
             state.send(from, new NiceMessage.Remove(cluster.layer));
             return;
         }
         List<NodeId> formerMembers = cluster.members();
         NodeId formerLeader = cluster.leader;
-        if (cluster.isLed()) {
+        if (cluster.isLedBySelf()) {
             stepDown(cluster, from, beat);
         } else if (!beat.members().contains(formerLeader)) {
             state.send(formerLeader, new NiceMessage.Remove(cluster.layer));
         }
-        refinement.onLeaderFollowed(cluster.layer, formerLeader, formerMembers, from);
-        cluster.follow(from, beat.term());
-        heartBeats.adopt(cluster, beat);
+        refinement.onLeaderChanged(cluster.layer, formerLeader, formerMembers, from);
+        cluster.setLeader(from, beat.term());
+        heartBeats.adoptMemberList(cluster, beat);
         heartBeats.applyPulse(cluster, from, beat.pulse());
     }
 
@@ -160,11 +160,11 @@ final class Leadership {
         if (!missing.isEmpty()) {
             state.send(to, new NiceMessage.MergeRequest(cluster.layer, cluster.term, missing));
         }
-        leaveFrom(cluster.layer + 1);
+        leaveLayersFrom(cluster.layer + 1);
     }
 
-    private boolean recentre(Cluster cluster) {
-        boolean settled = cluster.quietBeats >= QUIET_BEATS
+    private boolean tryTransferToCentre(Cluster cluster) {
+        boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN
                 && cluster.size() > 2
                 && !join.isActive()
                 && cluster.size() <= state.settings.maxRegularSize();
@@ -172,7 +172,7 @@ final class Leadership {
             return false;
         }
         cluster.refreshOwnRow();
-        if (!cluster.isComplete()) {
+        if (!cluster.hasAllDistances()) {
             return false;
         }
         int[] all = new int[cluster.size()];
@@ -181,11 +181,12 @@ final class Leadership {
         }
         int centre = cluster.centre(all);
         int ownRadius = cluster.radius(cluster.selfIndex(), all);
-        if (centre == cluster.selfIndex() || !refinement.isWorthIt(ownRadius, cluster.radius(centre, all), cluster)) {
+        if (centre == cluster.selfIndex()
+                || !refinement.isGainSufficient(ownRadius, cluster.radius(centre, all), cluster)) {
             return false;
         }
         NodeId successor = cluster.members().get(centre);
-        if (clusterAboveHas(cluster.layer, successor)) {
+        if (isInSuperCluster(cluster.layer, successor)) {
             return false;
         }
         handOver(cluster.layer, successor, true);
@@ -193,7 +194,7 @@ final class Leadership {
     }
 
     /** Whether the node is still listed in the layer above, and so leads another cluster. */
-    private boolean clusterAboveHas(int layer, NodeId node) {
+    private boolean isInSuperCluster(int layer, NodeId node) {
         return state.cluster(layer + 1).filter(above -> above.contains(node)).isPresent();
     }
 
@@ -204,13 +205,13 @@ final class Leadership {
      */
     private void handOver(int layer, NodeId successor, boolean stay) {
         Cluster lowest = state.layers.get(layer);
-        Optional<ClusterRoster> formerAbove = state.above(lowest);
-        int lastLed = state.isTopLeader() ? state.top() : state.top() - 1;
+        Optional<ClusterRoster> formerAbove = state.superClusterOf(lowest);
+        int lastLed = state.isTopLeader() ? state.topLayer() : state.topLayer() - 1;
         List<ClusterRoster> led = new ArrayList<>();
         for (int i = layer; i <= lastLed; i++) {
             Cluster cluster = state.layers.get(i);
             List<NodeId> members =
-                    i == layer && stay ? new ArrayList<>(cluster.members()) : cluster.without(state.self);
+                    i == layer && stay ? new ArrayList<>(cluster.members()) : cluster.membersWithout(state.self);
             if (!members.contains(successor)) {
                 members.add(successor);
             }
@@ -218,17 +219,17 @@ final class Leadership {
             led.add(new ClusterRoster(i, cluster.term + 1, successor, members));
         }
         Optional<ClusterRoster> above = Optional.empty();
-        if (lastLed < state.top()) {
-            Cluster top = state.layers.get(state.top());
-            above = Optional.of(new ClusterRoster(top.layer, top.term, top.leader, top.without(state.self)));
+        if (lastLed < state.topLayer()) {
+            Cluster top = state.layers.get(state.topLayer());
+            above = Optional.of(new ClusterRoster(top.layer, top.term, top.leader, top.membersWithout(state.self)));
             state.send(top.leader, new NiceMessage.Remove(top.layer));
         }
         state.counters.transfers++;
         state.send(successor, new NiceMessage.LeaderTransfer(led, above));
-        state.truncate(stay ? layer + 1 : layer);
+        state.dropLayersFrom(stay ? layer + 1 : layer);
         if (stay) {
-            lowest.follow(successor, lowest.term);
-            lowest.setAbove(formerAbove);
+            lowest.setLeader(successor, lowest.term);
+            lowest.setSuperCluster(formerAbove);
         }
     }
 

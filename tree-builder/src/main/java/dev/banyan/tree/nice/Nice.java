@@ -139,17 +139,17 @@ public final class Nice implements TreeProtocol {
             createFirstCluster();
         }
         if (!state.idle && state.now >= nextBeatNanos) {
-            beat();
+            runPeriodicTasks();
         }
         failureDetector.tick();
         join.tick();
         rendezvous.tick();
-        heartBeats.announceDue();
+        heartBeats.sendDueAnnouncements();
     }
 
-    private void beat() {
+    private void runPeriodicTasks() {
         long lateNanos = state.now - nextBeatNanos;
-        state.overload.forget(state.now);
+        state.overload.resetIfQuiet(state.now);
         if (lateNanos > state.settings.beatNanos()) {
             state.overload.add(state.now);
         }
@@ -158,14 +158,14 @@ public final class Nice implements TreeProtocol {
         }
         nextBeatNanos = state.now + state.jittered(state.settings.beatNanos());
         state.peers.beat(state.layers);
-        failureDetector.beat();
-        resize.beat();
+        failureDetector.checkTimeouts();
+        resize.checkSizes();
         if (state.overload.factor() == 1) {
             // Under overload, round-trip times measure queues instead of distances, and these changes would add load.
-            leadership.beat();
-            refinement.beat();
+            leadership.transferIfWorthwhile();
+            refinement.seekNearerLeader();
         }
-        heartBeats.beat();
+        heartBeats.sendRound();
         state.offersDue = true;
     }
 
@@ -173,7 +173,7 @@ public final class Nice implements TreeProtocol {
         if (!(message instanceof NiceMessage nice) || !started || from.equals(state.self)) {
             return;
         }
-        if (nice.isWithin(limits)) {
+        if (nice.isValid(limits)) {
             nice.accept(from, messageHandler);
             timersUnchanged &= state.now < wakeNanos;
             if (!timersUnchanged) {
@@ -211,7 +211,7 @@ public final class Nice implements TreeProtocol {
     }
 
     private void leave() {
-        leadership.leaveFrom(0);
+        leadership.leaveLayersFrom(0);
         left = true;
     }
 
@@ -241,10 +241,10 @@ public final class Nice implements TreeProtocol {
                     .ifPresentOrElse(
                             peer -> {
                                 peer.gone = false;
-                                state.sample(peer, state.now - peer.probeSentNanos);
+                                state.recordRtt(peer, state.now - peer.probeSentNanos);
                                 peer.probeSentNanos = -1;
                                 timersUnchanged = !join.isActive();
-                                join.onProbed(from);
+                                join.onProbeReply(from);
                             },
                             () -> state.counters.outdated++);
         }
@@ -329,7 +329,7 @@ public final class Nice implements TreeProtocol {
 
         @Override
         public void rttMeasured(Input.RttMeasured input) {
-            state.peers.find(input.peer()).ifPresent(peer -> state.sample(peer, input.rttNanos()));
+            state.peers.find(input.peer()).ifPresent(peer -> state.recordRtt(peer, input.rttNanos()));
         }
 
         @Override

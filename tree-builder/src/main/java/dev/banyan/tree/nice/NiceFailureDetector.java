@@ -26,12 +26,12 @@ final class NiceFailureDetector {
     }
 
     /** Checks every cluster for members that have timed out. */
-    void beat() {
+    void checkTimeouts() {
         for (Cluster cluster : new ArrayList<>(state.layers)) {
-            if (cluster.isLed()) {
+            if (cluster.isLedBySelf()) {
                 dropSilent(cluster);
             } else if (isLeaderSilent(cluster) && cluster.takeoverAtNanos == NiceState.NEVER) {
-                leaderLost(cluster, 0);
+                scheduleTakeover(cluster, 0);
             }
         }
     }
@@ -46,15 +46,15 @@ final class NiceFailureDetector {
         if (state.layers.isEmpty()) {
             return;
         }
-        Cluster cluster = state.layers.get(state.top());
-        if (cluster.isLed()) {
+        Cluster cluster = state.layers.get(state.topLayer());
+        if (cluster.isLedBySelf()) {
             return;
         }
         if (cluster.takeoverAtNanos <= state.now) {
             takeOver(cluster);
         } else if (cluster.readmitAtNanos <= state.now) {
             NodeId leader = cluster.leader;
-            state.truncate(cluster.layer);
+            state.dropLayersFrom(cluster.layer);
             join.start(cluster.layer, List.of(leader));
         }
     }
@@ -63,7 +63,7 @@ final class NiceFailureDetector {
         if (state.layers.isEmpty() || state.isTopLeader()) {
             return NiceState.NEVER;
         }
-        Cluster cluster = state.layers.get(state.top());
+        Cluster cluster = state.layers.get(state.topLayer());
         return Math.min(cluster.takeoverAtNanos, cluster.readmitAtNanos);
     }
 
@@ -78,12 +78,12 @@ final class NiceFailureDetector {
             if (index < 0) {
                 continue;
             }
-            if (cluster.isLed()) {
+            if (cluster.isLedBySelf()) {
                 resize.dropMember(cluster, dead);
             } else {
                 cluster.markDead(index);
                 if (cluster.leader.equals(dead)) {
-                    leaderLost(cluster, 0);
+                    scheduleTakeover(cluster, 0);
                 }
             }
         }
@@ -92,13 +92,13 @@ final class NiceFailureDetector {
 
     void onRemove(NodeId from, int layer) {
         state.cluster(layer).filter(cluster -> cluster.contains(from)).ifPresent(cluster -> {
-            if (cluster.isLed()) {
+            if (cluster.isLedBySelf()) {
                 resize.dropMember(cluster, from);
             } else {
                 cluster.markDead(cluster.indexOf(from));
                 if (cluster.leader.equals(from) && cluster.takeoverAtNanos == NiceState.NEVER) {
                     // The leader has handed over. Give the new leader one beat to announce itself.
-                    leaderLost(cluster, 1);
+                    scheduleTakeover(cluster, 1);
                 }
             }
         });
@@ -110,7 +110,7 @@ final class NiceFailureDetector {
      */
     void onNotMember(NodeId from, int layer) {
         state.cluster(layer)
-                .filter(cluster -> cluster.leader.equals(from) && !cluster.isLed())
+                .filter(cluster -> cluster.leader.equals(from) && !cluster.isLedBySelf())
                 .filter(cluster -> cluster.readmitAtNanos == NiceState.NEVER)
                 .ifPresent(cluster -> cluster.readmitAtNanos =
                         state.now + state.settings.beatNanos() + state.settings.beatNanos() / 2);
@@ -121,19 +121,20 @@ final class NiceFailureDetector {
     }
 
     private boolean isSilent(Cluster cluster, int index) {
-        long timeoutNanos = cluster.isLed() ? state.settings.peerTimeoutNanos() : state.settings.siblingTimeoutNanos();
+        long timeoutNanos =
+                cluster.isLedBySelf() ? state.settings.peerTimeoutNanos() : state.settings.nonLeaderTimeoutNanos();
         return state.now - cluster.heardNanos(index) > state.extendedNanos(timeoutNanos);
     }
 
     private void dropSilent(Cluster cluster) {
-        List<NodeId> alive = alive(cluster);
+        List<NodeId> alive = liveMembers(cluster);
         if (alive.size() < cluster.size()) {
             cluster.setMembers(alive);
             cluster.announceSoon(0);
         }
     }
 
-    private List<NodeId> alive(Cluster cluster) {
+    private List<NodeId> liveMembers(Cluster cluster) {
         List<NodeId> alive = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
             if (i == cluster.selfIndex() || !isSilent(cluster, i)) {
@@ -143,18 +144,18 @@ final class NiceFailureDetector {
         return alive;
     }
 
-    private void leaderLost(Cluster cluster, int extraBeats) {
+    private void scheduleTakeover(Cluster cluster, int extraBeats) {
         int index = cluster.indexOf(cluster.leader);
         if (index >= 0) {
             cluster.markDead(index);
         }
         cluster.refreshOwnRow();
-        long wait = state.extendedNanos((extraBeats + ownRank(cluster)) * state.settings.beatNanos());
+        long wait = state.extendedNanos((extraBeats + centralityRank(cluster)) * state.settings.beatNanos());
         cluster.takeoverAtNanos = state.now + wait;
     }
 
     /** Returns the number of live members that are more central than this member. Ties go to the smaller ID. */
-    private int ownRank(Cluster cluster) {
+    private int centralityRank(Cluster cluster) {
         int[] alive = new int[cluster.size()];
         int count = 0;
         for (int i = 0; i < cluster.size(); i++) {
@@ -176,11 +177,11 @@ final class NiceFailureDetector {
 
     private void takeOver(Cluster cluster) {
         NodeId dead = cluster.leader;
-        Optional<ClusterRoster> above = cluster.above().map(roster -> withoutMember(roster, dead));
-        cluster.setMembers(alive(cluster));
-        cluster.follow(state.self, cluster.term + 1);
+        Optional<ClusterRoster> above = cluster.superCluster().map(roster -> withoutMember(roster, dead));
+        cluster.setMembers(liveMembers(cluster));
+        cluster.setLeader(state.self, cluster.term + 1);
         state.counters.takeovers++;
-        leadership.joinAbove(above.filter(roster -> !roster.members().isEmpty()));
+        leadership.joinSuperCluster(above.filter(roster -> !roster.members().isEmpty()));
     }
 
     /**

@@ -16,17 +16,17 @@ public record NiceLimits(int maxLayers, int maxMembers) {
     public static final long MAX_TERM = 1L << 40;
 
     /** Whether the layer can exist. */
-    public boolean layer(int layer) {
+    public boolean isValidLayer(int layer) {
         return layer >= 0 && layer < maxLayers;
     }
 
     /** Whether the term can exist. */
-    public boolean term(long term) {
+    public boolean isValidTerm(long term) {
         return term >= 0 && term <= MAX_TERM;
     }
 
     /** Whether the list is within the size limit and strictly ascending, which excludes duplicates. */
-    public boolean members(List<NodeId> members) {
+    public boolean isValidList(List<NodeId> members) {
         return members.size() <= maxMembers && NodeId.areAscending(members);
     }
 }

@@ -15,7 +15,7 @@ public sealed interface NiceMessage extends TreeMessage {
     void accept(NodeId from, Visitor visitor);
 
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
-    boolean isWithin(NiceLimits limits);
+    boolean isValid(NiceLimits limits);
 
     /**
      * The fields common to all heartbeats.
@@ -40,8 +40,8 @@ public sealed interface NiceMessage extends TreeMessage {
             return (Distances) distancesMicros;
         }
 
-        boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer)
+        boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer)
                     && sequence >= 0
                     && echo >= -1
                     && holdMicros >= 0
@@ -68,8 +68,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return pulse.isWithin(limits);
+        public boolean isValid(NiceLimits limits) {
+            return pulse.isValid(limits);
         }
 
         @Override
@@ -97,12 +97,12 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return pulse.isWithin(limits)
-                    && limits.term(term)
-                    && limits.members(members)
+        public boolean isValid(NiceLimits limits) {
+            return pulse.isValid(limits)
+                    && limits.isValidTerm(term)
+                    && limits.isValidList(members)
                     && (above.isEmpty()
-                            || (above.get().isWithin(limits) && above.get().layer() == pulse.layer() + 1));
+                            || (above.get().isValid(limits) && above.get().layer() == pulse.layer() + 1));
         }
 
         @Override
@@ -123,7 +123,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
+        public boolean isValid(NiceLimits limits) {
             return true;
         }
 
@@ -141,7 +141,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
+        public boolean isValid(NiceLimits limits) {
             return true;
         }
 
@@ -161,8 +161,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return layer == TOP || limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return layer == TOP || limits.isValidLayer(layer);
         }
 
         @Override
@@ -188,8 +188,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.members(members) && (limits.layer(layer) || (layer == TOP && members.isEmpty()));
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidList(members) && (limits.isValidLayer(layer) || (layer == TOP && members.isEmpty()));
         }
 
         @Override
@@ -213,8 +213,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override
@@ -235,8 +235,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override
@@ -253,8 +253,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override
@@ -271,8 +271,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override
@@ -299,18 +299,18 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
+        public boolean isValid(NiceLimits limits) {
             if (led.isEmpty() || led.size() > limits.maxLayers()) {
                 return false;
             }
             int layer = led.get(0).layer();
             for (ClusterRoster roster : led) {
-                if (!roster.isWithin(limits) || roster.layer() != layer++) {
+                if (!roster.isValid(limits) || roster.layer() != layer++) {
                     return false;
                 }
             }
             return above.isEmpty()
-                    || (above.get().isWithin(limits) && above.get().layer() == layer);
+                    || (above.get().isValid(limits) && above.get().layer() == layer);
         }
 
         @Override
@@ -333,8 +333,11 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer) && limits.term(term) && !members.isEmpty() && limits.members(members);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer)
+                    && limits.isValidTerm(term)
+                    && !members.isEmpty()
+                    && limits.isValidList(members);
         }
 
         @Override
@@ -358,8 +361,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override
@@ -376,8 +379,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer) && limits.term(term);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer) && limits.isValidTerm(term);
         }
 
         @Override
@@ -394,8 +397,8 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isWithin(NiceLimits limits) {
-            return limits.layer(layer);
+        public boolean isValid(NiceLimits limits) {
+            return limits.isValidLayer(layer);
         }
 
         @Override

@@ -62,7 +62,7 @@ public record NiceSettings(
     }
 
     /** Returns the peer timeout between two non-leaders, which may send each other only full heartbeats. */
-    long siblingTimeoutNanos() {
+    long nonLeaderTimeoutNanos() {
         return peerTimeoutNanos() + (FULL_BEAT_EVERY - 1) * beatNanos();
     }
 

@@ -60,17 +60,17 @@ final class NiceState extends BuilderState {
         return !contacts.isEmpty() && contacts.get(0).equals(self);
     }
 
-    int top() {
+    int topLayer() {
         return layers.size() - 1;
     }
 
     boolean leads(int layer) {
-        return layer >= 0 && layer < layers.size() && layers.get(layer).isLed();
+        return layer >= 0 && layer < layers.size() && layers.get(layer).isLedBySelf();
     }
 
     /** Whether this member leads its topmost cluster, and so has no leader above it. */
     boolean isTopLeader() {
-        return leads(top());
+        return leads(topLayer());
     }
 
     Optional<Cluster> cluster(int layer) {
@@ -78,12 +78,12 @@ final class NiceState extends BuilderState {
     }
 
     /** Returns a cluster's super-cluster. If another member leads the cluster, the result is that leader's last report. */
-    Optional<ClusterRoster> above(Cluster cluster) {
-        return cluster.isLed() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.above();
+    Optional<ClusterRoster> superClusterOf(Cluster cluster) {
+        return cluster.isLedBySelf() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.superCluster();
     }
 
     /** Discards the clusters of the given layer and all layers above it, without notifying their members. */
-    void truncate(int layer) {
+    void dropLayersFrom(int layer) {
         while (layers.size() > layer) {
             layers.remove(layers.size() - 1);
             offersDue = true;
@@ -117,7 +117,7 @@ final class NiceState extends BuilderState {
     }
 
     /** Records a measured round-trip time, unless it is not positive or exceeds {@link NiceLimits#MAX_RTT_MICROS}. */
-    void sample(Peer peer, long rttNanos) {
+    void recordRtt(Peer peer, long rttNanos) {
         if (rttNanos <= 0 || rttNanos > NiceLimits.MAX_RTT_MICROS * 1000) {
             return;
         }
@@ -130,8 +130,8 @@ final class NiceState extends BuilderState {
 
     /** Probes a peer now, unless a probe is outstanding. */
     void probe(Peer peer) {
-        boolean underWay = peer.probeSentNanos >= 0 && now - peer.probeSentNanos < queryTimeoutNanos();
-        if (!underWay && !peer.id.equals(self)) {
+        boolean isOutstanding = peer.probeSentNanos >= 0 && now - peer.probeSentNanos < queryTimeoutNanos();
+        if (!isOutstanding && !peer.id.equals(self)) {
             peer.probeNonce = nextNonce();
             peer.probeSentNanos = now;
             send(peer.id, new NiceMessage.Probe(peer.probeNonce));

@@ -36,7 +36,7 @@ final class Offers {
             }
         }
         if (!state.layers.isEmpty()) {
-            for (Peer peer : state.layers.get(state.top()).abovePeers()) {
+            for (Peer peer : state.layers.get(state.topLayer()).superPeers()) {
                 gather(peer);
             }
         }

@@ -7,10 +7,10 @@ import java.util.Optional;
 
 /**
  * The peers in this member's {@link Nice} clusters, in their super-clusters, and in the clusters that it probes during a {@link Join}.
- * An entry expires {@link #KEEP_BEATS} heartbeat rounds after its last use, which bounds the table.
+ * An entry expires {@link #RETENTION_BEATS} heartbeat rounds after its last use, which bounds the table.
  */
 final class PeerTable {
-    private static final long KEEP_BEATS = 10;
+    private static final long RETENTION_BEATS = 10;
 
     private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
     private final int rttSamples;
@@ -23,7 +23,7 @@ final class PeerTable {
     }
 
     /** Returns the node's entry, creating it if necessary, and marks it as used. */
-    Peer get(NodeId id) {
+    Peer getOrAdd(NodeId id) {
         Peer peer = peers.get(id);
         if (peer == null) {
             peer = new Peer(id, rttSamples);
@@ -44,7 +44,7 @@ final class PeerTable {
             for (int i = 0; i < cluster.size(); i++) {
                 cluster.peer(i).usedBeat = beat;
             }
-            for (Peer peer : cluster.abovePeers()) {
+            for (Peer peer : cluster.superPeers()) {
                 peer.usedBeat = beat;
             }
         }
@@ -54,11 +54,11 @@ final class PeerTable {
     }
 
     private void removeExpired() {
-        peers.values().removeIf(peer -> peer.usedBeat < beat - KEEP_BEATS);
+        peers.values().removeIf(peer -> peer.usedBeat < beat - RETENTION_BEATS);
         long oldestUsedBeat = beat;
         for (Peer peer : peers.values()) {
             oldestUsedBeat = Math.min(oldestUsedBeat, peer.usedBeat);
         }
-        nextExpiryBeat = oldestUsedBeat + KEEP_BEATS + 1;
+        nextExpiryBeat = oldestUsedBeat + RETENTION_BEATS + 1;
     }
 }

@@ -18,19 +18,19 @@ final class Refinement {
     private static final int PROBES_PER_BEAT = 1;
 
     /** Once all super-cluster members have been probed twice, probes are sent only once in this many heartbeats. */
-    private static final int KNOWN_PROBE_EVERY = 4;
+    private static final int SLOW_PROBE_EVERY = 4;
 
-    private static final int QUIET_BEATS = 2;
+    private static final int STABLE_BEATS_MIN = 2;
     private static final int IGNORE_FORMER_LEADER_BEATS = 8;
     /** The number of probes per alternative after which the round-trip times count as known and probing slows down. */
-    private static final int WELL_KNOWN_PROBES = 2;
+    private static final int FAST_PROBES = 2;
 
     private final NiceState state;
     private int probeCursor;
-    /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets {@link #probes}. */
+    /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets {@link #probeCount}. */
     private Peer[] probed = new Peer[0];
 
-    private long probes;
+    private long probeCount;
     private long beats;
     private int movingLayer = -1;
     private NodeId movingTo;
@@ -45,29 +45,29 @@ final class Refinement {
         this.leftLeader = state.self;
     }
 
-    /** Probes some alternatives, and asks the nearest for admission if {@linkplain #isWorthIt the gain} suffices. */
-    void beat() {
+    /** Probes some alternatives, and asks the nearest for admission if {@linkplain #isGainSufficient the gain} suffices. */
+    void seekNearerLeader() {
         if (state.layers.isEmpty() || state.isTopLeader()) {
             return;
         }
-        Cluster cluster = state.layers.get(state.top());
-        Peer[] alternatives = cluster.abovePeers();
+        Cluster cluster = state.layers.get(state.topLayer());
+        Peer[] alternatives = cluster.superPeers();
         probe(alternatives);
-        boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.size() > NiceSettings.K;
+        boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.size() > NiceSettings.K;
         if (settled && !isMoving()) {
             considerMove(cluster, alternatives);
         }
     }
 
-    /** Probes the alternatives round-robin, less often once each has been sent {@link #WELL_KNOWN_PROBES} probes. */
+    /** Probes the alternatives round-robin, less often once each has been sent {@link #FAST_PROBES} probes. */
     private void probe(Peer[] alternatives) {
         if (alternatives != probed) {
             probed = alternatives;
-            probes = 0;
+            probeCount = 0;
         }
         beats++;
-        boolean known = probes >= (long) WELL_KNOWN_PROBES * alternatives.length;
-        if (known && beats % KNOWN_PROBE_EVERY != 0) {
+        boolean known = probeCount >= (long) FAST_PROBES * alternatives.length;
+        if (known && beats % SLOW_PROBE_EVERY != 0) {
             return;
         }
         int count = Math.min(PROBES_PER_BEAT, alternatives.length);
@@ -75,7 +75,7 @@ final class Refinement {
             probeCursor = (probeCursor + 1) % alternatives.length;
             state.probe(alternatives[probeCursor]);
         }
-        probes += count;
+        probeCount += count;
     }
 
     /** Whether this member has an outstanding admission request to the given leader. */
@@ -84,12 +84,12 @@ final class Refinement {
     }
 
     /** Whether this member has recently left the leader's cluster, and so ignores that leader's stale member lists. */
-    boolean hasLeft(int layer, NodeId leader) {
+    boolean hasRecentlyLeft(int layer, NodeId leader) {
         return layer == leftLayer && leader.equals(leftLeader) && state.now < leftUntilNanos;
     }
 
     /** Handles a change of leader. If that completes a pending move, notifies the old cluster. */
-    void onLeaderFollowed(int layer, NodeId formerLeader, List<NodeId> formerMembers, NodeId newLeader) {
+    void onLeaderChanged(int layer, NodeId formerLeader, List<NodeId> formerMembers, NodeId newLeader) {
         if (!isMovingTo(layer, newLeader)) {
             return;
         }
@@ -116,7 +116,7 @@ final class Refinement {
      * OverSim, the gain must exceed three thresholds: {@code currentMicros} times {@link #MOVE_HYSTERESIS}, a
      * tenth of the mean round-trip time to the other members of the cluster, and the setting {@code move-min-gain}.
      */
-    boolean isWorthIt(int currentMicros, int newMicros, Cluster cluster) {
+    boolean isGainSufficient(int currentMicros, int newMicros, Cluster cluster) {
         long sum = 0;
         int count = 0;
         for (int i = 0; i < cluster.size(); i++) {
@@ -130,7 +130,7 @@ final class Refinement {
     }
 
     private boolean isMoving() {
-        return movingLayer >= 0 && state.now < movingUntilNanos && movingLayer == state.top();
+        return movingLayer >= 0 && state.now < movingUntilNanos && movingLayer == state.topLayer();
     }
 
     private void considerMove(Cluster cluster, Peer[] alternatives) {
@@ -138,7 +138,7 @@ final class Refinement {
         if (leaderIndex < 0 || !cluster.peer(leaderIndex).rtt.isKnown()) {
             return;
         }
-        int now = cluster.peer(leaderIndex).rttMicros();
+        int leaderMicros = cluster.peer(leaderIndex).rttMicros();
         Peer best = cluster.peer(leaderIndex);
         for (Peer other : alternatives) {
             boolean possible = other.rtt.isKnown() && !other.gone && !other.id.equals(state.self);
@@ -146,7 +146,7 @@ final class Refinement {
                 best = other;
             }
         }
-        if (!best.id.equals(cluster.leader) && isWorthIt(now, best.rttMicros(), cluster)) {
+        if (!best.id.equals(cluster.leader) && isGainSufficient(leaderMicros, best.rttMicros(), cluster)) {
             movingLayer = cluster.layer;
             movingTo = best.id;
             movingUntilNanos = state.now + state.settings.queryTimeout().toNanos();

@@ -19,20 +19,20 @@ final class Rendezvous {
 
     private final NiceState state;
     private final Join join;
-    private NodeId registered;
+    private NodeId topLeader;
     private int registeredLayer = -1;
     private long registeredTerm;
     private long registeredUntilNanos;
     private long nextPollNanos = NiceState.NEVER;
     /** The index in the contacts of the member that stands in for the rendezvous; 0 for the rendezvous itself. */
-    private int standIn;
+    private int standInIndex;
 
-    private boolean answered = true;
+    private boolean pollAnswered = true;
 
     Rendezvous(NiceState state, Join join) {
         this.state = state;
         this.join = join;
-        this.registered = state.self;
+        this.topLeader = state.self;
         this.registeredUntilNanos = Long.MIN_VALUE;
     }
 
@@ -43,18 +43,18 @@ final class Rendezvous {
     /** Schedules an immediate poll. */
     void pollNow() {
         nextPollNanos = state.now;
-        answered = true;
+        pollAnswered = true;
     }
 
     /** Restarts polling after a different member has become the oldest. */
     void rendezvousChanged() {
-        standIn = 0;
+        standInIndex = 0;
         pollNow();
     }
 
     /** Expires the registration of the top leader if that leader is the given dead member. */
     void forget(NodeId dead) {
-        if (registered.equals(dead)) {
+        if (topLeader.equals(dead)) {
             registeredUntilNanos = Long.MIN_VALUE;
         }
     }
@@ -68,20 +68,20 @@ final class Rendezvous {
         if (state.contacts.isEmpty()) {
             return;
         }
-        if (!answered) {
-            standIn = (standIn + 1) % Math.min(MAX_STAND_INS, state.contacts.size());
+        if (!pollAnswered) {
+            standInIndex = (standInIndex + 1) % Math.min(MAX_STAND_INS, state.contacts.size());
         }
-        Cluster top = state.layers.get(state.top());
-        NodeId polled = polled();
+        Cluster top = state.layers.get(state.topLayer());
+        NodeId polled = pollTarget();
         if (polled.equals(state.self)) {
-            answered = true;
+            pollAnswered = true;
             register(state.self, top.layer, top.term);
-            onTopNamed(registered);
+            onTopNamed(topLeader);
         } else {
-            answered = false;
+            pollAnswered = false;
             state.send(polled, new NiceMessage.PollRendezvous(top.layer, top.term));
         }
-        if (standIn > 0) {
+        if (standInIndex > 0) {
             // Also poll the actual rendezvous, or both sides of a healed partition would keep their stand-ins.
             state.send(state.contacts.get(0), new NiceMessage.PollRendezvous(top.layer, top.term));
         }
@@ -89,14 +89,14 @@ final class Rendezvous {
 
     void onPoll(NodeId from, NiceMessage.PollRendezvous poll) {
         register(from, poll.layer(), poll.term());
-        state.send(from, new NiceMessage.PollReply(registered, registeredLayer));
+        state.send(from, new NiceMessage.PollReply(topLeader, registeredLayer));
     }
 
     void onPollReply(NodeId from, NiceMessage.PollReply reply) {
         boolean fromRendezvous = state.rendezvous().filter(from::equals).isPresent();
-        if (fromRendezvous || from.equals(polled())) {
-            answered = true;
-            standIn = fromRendezvous ? 0 : standIn;
+        if (fromRendezvous || from.equals(pollTarget())) {
+            pollAnswered = true;
+            standInIndex = fromRendezvous ? 0 : standInIndex;
             onTopNamed(reply.top());
         } else {
             state.counters.outdated++;
@@ -105,28 +105,28 @@ final class Rendezvous {
 
     void onQuery(NodeId from, NiceMessage.Query query) {
         if (query.layer() == NiceMessage.TOP) {
-            answerTop(from, query);
+            answerTopQuery(from, query);
         } else if (state.leads(query.layer())) {
             answer(from, query.nonce(), state.layers.get(query.layer()));
         } else if (!state.layers.isEmpty()) {
-            int known = Math.min(query.layer(), state.top());
+            int known = Math.min(query.layer(), state.topLayer());
             redirect(from, query, state.layers.get(known).leader);
         }
     }
 
-    private void answerTop(NodeId from, NiceMessage.Query query) {
-        boolean registeredElsewhere = isRegistrationValid() && !registered.equals(state.self);
-        if (registeredElsewhere && !registered.equals(from)) {
-            redirect(from, query, registered);
+    private void answerTopQuery(NodeId from, NiceMessage.Query query) {
+        boolean registeredElsewhere = isRegistrationValid() && !topLeader.equals(state.self);
+        if (registeredElsewhere && !topLeader.equals(from)) {
+            redirect(from, query, topLeader);
         } else if (state.isTopLeader()) {
-            answer(from, query.nonce(), state.layers.get(state.top()));
+            answer(from, query.nonce(), state.layers.get(state.topLayer()));
         } else if (!state.layers.isEmpty()) {
-            redirect(from, query, state.layers.get(state.top()).leader);
+            redirect(from, query, state.layers.get(state.topLayer()).leader);
         }
     }
 
-    private NodeId polled() {
-        return standIn < state.contacts.size() ? state.contacts.get(standIn) : state.self;
+    private NodeId pollTarget() {
+        return standInIndex < state.contacts.size() ? state.contacts.get(standInIndex) : state.self;
     }
 
     private void answer(NodeId to, int nonce, Cluster cluster) {
@@ -148,9 +148,9 @@ final class Rendezvous {
     private void register(NodeId node, int layer, long term) {
         boolean better = layer > registeredLayer
                 || (layer == registeredLayer && term > registeredTerm)
-                || (layer == registeredLayer && term == registeredTerm && node.compareTo(registered) < 0);
-        if (!isRegistrationValid() || node.equals(registered) || better) {
-            registered = node;
+                || (layer == registeredLayer && term == registeredTerm && node.compareTo(topLeader) < 0);
+        if (!isRegistrationValid() || node.equals(topLeader) || better) {
+            topLeader = node;
             registeredLayer = layer;
             registeredTerm = term;
             long poll = state.settings.rendezvousPoll().toNanos();
@@ -165,16 +165,16 @@ final class Rendezvous {
         if (top.equals(state.self)) {
             join.stop();
         } else if (join.isActive()) {
-            join.onTopKnown(top);
+            join.onTopLeaderKnown(top);
         } else {
-            joinBelow(top);
+            joinHierarchyOf(top);
         }
     }
 
     /** Joins the hierarchy of a better top leader, after discarding the top layers in which this member is alone. */
-    private void joinBelow(NodeId top) {
-        while (!state.layers.isEmpty() && state.layers.get(state.top()).size() == 1) {
-            state.truncate(state.top());
+    private void joinHierarchyOf(NodeId top) {
+        while (!state.layers.isEmpty() && state.layers.get(state.topLayer()).size() == 1) {
+            state.dropLayersFrom(state.topLayer());
         }
         join.startWalkFrom(state.layers.size(), top);
     }

@@ -9,12 +9,12 @@ import java.util.Optional;
  * Keeps each cluster that this member leads between {@link NiceSettings#K k} and 3k-1 members; its topmost cluster may be smaller. Admits
  * joining members, splits and merges clusters, and removes a top layer above 0 in which this member is alone.
  *
- * <p>Splits and merges wait until a cluster has been unchanged for {@link #QUIET_BEATS} heartbeat intervals, so that one change has
+ * <p>Splits and merges wait until a cluster has been unchanged for {@link #STABLE_BEATS_MIN} heartbeat intervals, so that one change has
  * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of 6k members is split without
  * waiting.
  */
 final class Resize {
-    private static final int QUIET_BEATS = 2;
+    private static final int STABLE_BEATS_MIN = 2;
     /** After this many beats without change, an oversized cluster is split even if some distances are unknown. */
     private static final int FORCED_SPLIT_BEATS = 4;
 
@@ -33,11 +33,11 @@ final class Resize {
     }
 
     /** Checks the size of every cluster that this member leads, lowest layer first. */
-    void beat() {
+    void checkSizes() {
         for (int layer = 0; layer < state.layers.size(); layer++) {
             Cluster cluster = state.layers.get(layer);
-            if (cluster.isLed()) {
-                maintain(cluster);
+            if (cluster.isLedBySelf()) {
+                checkSize(cluster);
             }
         }
     }
@@ -54,7 +54,7 @@ final class Resize {
             welcomeAndProbe(state.layers.get(layer), from);
         } else {
             Optional<NodeId> leader = state.cluster(layer)
-                    .or(() -> state.cluster(state.top()))
+                    .or(() -> state.cluster(state.topLayer()))
                     .map(cluster -> cluster.leader)
                     .filter(known -> !known.equals(state.self) && !known.equals(from));
             state.send(from, new NiceMessage.JoinRefused(layer, leader));
@@ -79,7 +79,7 @@ final class Resize {
         cluster.term = Math.max(cluster.term, request.term()) + 1;
         cluster.setMembers(all);
         cluster.announceSoon(0);
-        heartBeats.measureUnknown(cluster);
+        heartBeats.probeUnmeasured(cluster);
     }
 
     void onMergeInvite(NodeId from, NiceMessage.MergeInvite invite) {
@@ -97,7 +97,7 @@ final class Resize {
     /** Removes a member that has left or is known to be dead. */
     void dropMember(Cluster cluster, NodeId member) {
         cluster.drop(member);
-        cluster.announceSoon(announceDelay());
+        cluster.announceSoon(announceDelayNanos());
     }
 
     private boolean mayAddLayerFor(NodeId from) {
@@ -114,35 +114,35 @@ final class Resize {
         }
         if (!cluster.contains(joiner)) {
             cluster.add(joiner);
-            cluster.announceSoon(announceDelay());
+            cluster.announceSoon(announceDelayNanos());
         }
         welcomeAndProbe(cluster, joiner);
     }
 
     private void welcomeAndProbe(Cluster cluster, NodeId joiner) {
-        heartBeats.welcome(cluster, joiner);
+        heartBeats.confirmAdmission(cluster, joiner);
         int index = cluster.indexOf(joiner);
         if (!cluster.peer(index).rtt.isKnown()) {
             state.probe(cluster.peer(index));
         }
     }
 
-    private long announceDelay() {
+    private long announceDelayNanos() {
         return state.settings.beatNanos() / 10;
     }
 
-    private void maintain(Cluster cluster) {
+    private void checkSize(Cluster cluster) {
         int size = cluster.size();
-        boolean isTop = cluster.layer == state.top();
+        boolean isTop = cluster.layer == state.topLayer();
         if (size > state.settings.maxRegularSize()) {
-            boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.isComplete();
-            if (settled || cluster.quietBeats >= FORCED_SPLIT_BEATS || size >= 6 * NiceSettings.K) {
+            boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.hasAllDistances();
+            if (settled || cluster.stableBeats >= FORCED_SPLIT_BEATS || size >= 6 * NiceSettings.K) {
                 split(cluster);
             }
         } else if (isTop && size == 1 && cluster.layer > 0) {
-            state.truncate(cluster.layer);
+            state.dropLayersFrom(cluster.layer);
             rendezvous.pollNow();
-        } else if (!isTop && size < NiceSettings.K && cluster.quietBeats >= QUIET_BEATS) {
+        } else if (!isTop && size < NiceSettings.K && cluster.stableBeats >= STABLE_BEATS_MIN) {
             merge(cluster);
         }
     }
@@ -152,13 +152,13 @@ final class Resize {
             return;
         }
         cluster.refreshOwnRow();
-        boolean[] halves = Bisection.halves(cluster);
+        boolean[] halves = Bisection.split(cluster);
         boolean ownSide = halves[cluster.selfIndex()];
-        int[] otherHalf = Bisection.half(halves, !ownSide);
+        int[] otherHalf = Bisection.indicesOfHalf(halves, !ownSide);
         NodeId otherLeader = cluster.members().get(cluster.centre(otherHalf));
         List<NodeId> others = membersAt(cluster, otherHalf);
-        List<NodeId> own = membersAt(cluster, Bisection.half(halves, ownSide));
-        Optional<ClusterRoster> above = placeAbove(cluster, otherLeader);
+        List<NodeId> own = membersAt(cluster, Bisection.indicesOfHalf(halves, ownSide));
+        Optional<ClusterRoster> above = prepareSuperCluster(cluster, otherLeader);
         ClusterRoster led = new ClusterRoster(cluster.layer, cluster.term + 1, otherLeader, others);
         state.send(otherLeader, new NiceMessage.LeaderTransfer(List.of(led), above));
         cluster.setMembers(own);
@@ -170,7 +170,7 @@ final class Resize {
      * Returns the super-cluster that {@code otherLeader}, the leader of the new half, must join. If this member has no
      * super-cluster, it founds one. If this member is still joining a super-cluster, the result is empty.
      */
-    private Optional<ClusterRoster> placeAbove(Cluster cluster, NodeId otherLeader) {
+    private Optional<ClusterRoster> prepareSuperCluster(Cluster cluster, NodeId otherLeader) {
         int layer = cluster.layer + 1;
         if (layer == state.layers.size()) {
             if (join.isActive()) {
@@ -179,9 +179,9 @@ final class Resize {
             state.layers.add(new Cluster(state, layer, state.self, cluster.term, List.of(otherLeader)));
         }
         Cluster above = state.layers.get(layer);
-        if (above.isLed()) {
+        if (above.isLedBySelf()) {
             above.add(otherLeader);
-            above.announceSoon(announceDelay());
+            above.announceSoon(announceDelayNanos());
         }
         return Optional.of(above.roster());
     }
@@ -219,7 +219,7 @@ final class Resize {
         NodeId partner = byDistance.get(cluster.mergeTries++ % byDistance.size()).id;
         cluster.mergePauseBeats = MERGE_PAUSE_BEATS;
         state.counters.merges++;
-        if (above.isLed()) {
+        if (above.isLedBySelf()) {
             state.send(partner, new NiceMessage.MergeInvite(cluster.layer));
         } else {
             requestMerge(cluster, partner);

@@ -85,8 +85,8 @@ final class Peers {
     }
 
     /** Sets the planned peers, which are never evicted, and probes those that have not been measured. */
-    void plan(List<NodeId> names) {
-        planned = names.stream().filter(name -> !name.equals(state.self)).toList();
+    void setPlannedPeers(List<NodeId> nodes) {
+        planned = nodes.stream().filter(name -> !name.equals(state.self)).toList();
         probePlanned();
         state.offersDue = true;
     }
@@ -113,7 +113,7 @@ final class Peers {
             return;
         }
         nextRoundNanos = state.now + state.jittered(PROBE_INTERVAL.toNanos());
-        forgetSilent();
+        retryOrForgetSilent();
         probePlanned();
         leastRecentlyMeasuredCandidate().ifPresent(peer -> probe(peer.id));
         for (int i = 0; i < PROBES_PER_ROUND; i++) {
@@ -131,19 +131,19 @@ final class Peers {
         long rttNanos = state.now - peer.sentNanos;
         peer.sentNanos = PlanState.NEVER;
         peer.unanswered = 0;
-        state.vivaldi.measured(from, reply.coordinate(), rttNanos);
-        sample(peer, rttNanos);
+        state.vivaldi.update(from, reply.coordinate(), rttNanos);
+        recordRtt(peer, rttNanos);
     }
 
     /** Records a round-trip time that was measured on a tree link. Ignored if the peer is not in the table. */
-    void measured(NodeId node, long rttNanos) {
+    void onLinkRtt(NodeId node, long rttNanos) {
         Peer peer = peers.get(node);
         if (peer != null) {
-            sample(peer, rttNanos);
+            recordRtt(peer, rttNanos);
         }
     }
 
-    private void sample(Peer peer, long rttNanos) {
+    private void recordRtt(Peer peer, long rttNanos) {
         if (rttNanos <= 0 || rttNanos > MAX_RTT_NANOS) {
             return;
         }
@@ -156,7 +156,7 @@ final class Peers {
         state.offersDue |= peers.keySet().removeAll(gone);
     }
 
-    private void forgetSilent() {
+    private void retryOrForgetSilent() {
         long timeout = PROBE_TIMEOUT.toNanos();
         List<NodeId> silent = new ArrayList<>();
         for (Peer peer : peers.values()) {

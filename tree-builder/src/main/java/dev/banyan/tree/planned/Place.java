@@ -20,7 +20,7 @@ record Place(Optional<NodeId> parent, List<NodeId> alternatives) {
     }
 
     /** Returns the parent followed by the alternatives. */
-    List<NodeId> names() {
+    List<NodeId> candidates() {
         List<NodeId> names = new ArrayList<>(parent.stream().toList());
         names.addAll(alternatives);
         return names;

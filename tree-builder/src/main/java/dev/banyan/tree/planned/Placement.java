@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * An ordinary member's side of the {@link Planned} protocol. It sends heartbeats to the planner, the group's oldest member, and keeps the
- * assigned {@link Place} until the planner has been silent for {@link PlannedSettings#HERE_TIMEOUT} or refuses this member. If this
+ * assigned {@link Place} until the planner has been silent for {@link PlannedSettings#HEARTBEAT_TIMEOUT} or refuses this member. If this
  * member is the planner itself, it sends no heartbeats and its position does not time out.
  *
  * <p>When the planner changes, this class sends the new planner a heartbeat immediately. The previous position stays
@@ -19,7 +19,7 @@ final class Placement {
     private Place place = Place.NONE;
     private long epoch;
     private long heardNanos;
-    private long nextHereNanos = PlanState.NEVER;
+    private long nextHeartbeatNanos = PlanState.NEVER;
     private boolean refused;
 
     Placement(PlanState state, Peers peers) {
@@ -43,10 +43,10 @@ final class Placement {
         if (planner.isEmpty() || isOwnPlanner()) {
             return PlanState.NEVER;
         }
-        return place.equals(Place.NONE) ? nextHereNanos : Math.min(nextHereNanos, plannerTimeoutAtNanos());
+        return place.equals(Place.NONE) ? nextHeartbeatNanos : Math.min(nextHeartbeatNanos, plannerTimeoutAtNanos());
     }
 
-    void follow(NodeId oldest) {
+    void setPlanner(NodeId oldest) {
         if (isPlanner(oldest)) {
             return;
         }
@@ -54,7 +54,7 @@ final class Placement {
         epoch = 0;
         refused = false;
         heardNanos = state.now;
-        nextHereNanos = state.now;
+        nextHeartbeatNanos = state.now;
     }
 
     void tick() {
@@ -65,15 +65,15 @@ final class Placement {
             epoch = 0;
             setPlace(Place.NONE);
         }
-        if (state.now >= nextHereNanos) {
-            nextHereNanos =
+        if (state.now >= nextHeartbeatNanos) {
+            nextHeartbeatNanos =
                     state.now + state.jittered(state.settings.hereInterval().toNanos());
             planner.ifPresent(
                     to -> state.send(to, new PlanMessage.Here(state.member, state.vivaldi.coordinate(), epoch)));
         }
     }
 
-    void bye() {
+    void sendBye() {
         if (!isOwnPlanner()) {
             planner.ifPresent(to -> state.send(to, new PlanMessage.Bye()));
         }
@@ -106,7 +106,7 @@ final class Placement {
         setPlace(Place.NONE);
         if (!refused) {
             refused = true;
-            state.tell(new TreeEvent.GroupOutgrewBuilder(state.self, limit));
+            state.emit(new TreeEvent.GroupOutgrewBuilder(state.self, limit));
         }
     }
 
@@ -121,10 +121,10 @@ final class Placement {
 
     private void setPlace(Place next) {
         place = next;
-        peers.plan(place.names());
+        peers.setPlannedPeers(place.candidates());
     }
 
     private long plannerTimeoutAtNanos() {
-        return heardNanos + PlannedSettings.HERE_TIMEOUT.toNanos();
+        return heardNanos + PlannedSettings.HEARTBEAT_TIMEOUT.toNanos();
     }
 }

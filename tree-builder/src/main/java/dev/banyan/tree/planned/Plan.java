@@ -15,40 +15,40 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the tree of the {@link Planned} builder for the members of a {@link PlanRoster}, as a {@link Forest} of a single tree, with
  * delays predicted from their coordinates. An incremental plan is preferred, unless the root has changed or a plan from scratch saves
- * more than {@link #RENEW_GAIN}.
+ * more than {@link #FRESH_PLAN_GAIN}.
  */
 final class Plan {
     /** The fraction of the mean delay that a plan from scratch must save to replace an incremental plan. */
-    private static final double RENEW_GAIN = 0.1;
+    private static final double FRESH_PLAN_GAIN = 0.1;
 
     private static final int STRIPE = 0;
 
     private final PlannedSettings settings;
-    private final Predictions predictions;
+    private final PredictedDelays predictions;
     /**
      * The indices of the members in the forest. The plan that removes a member does not reuse its index; only the next
      * plan may. Otherwise, incremental planning would mistake a new member for the departed one.
      */
     private TreeMap<NodeId, Integer> indices = new TreeMap<>();
 
-    private final TreeMap<Integer, NodeId> names = new TreeMap<>();
+    private final TreeMap<Integer, NodeId> nodesByIndex = new TreeMap<>();
     private final TreeMap<Integer, List<Integer>> children = new TreeMap<>();
     private @Nullable Forest forest;
 
     Plan(PlannedSettings settings) {
         this.settings = settings;
-        this.predictions = new Predictions(Vivaldi.DIMENSIONS);
+        this.predictions = new PredictedDelays(Vivaldi.DIMENSIONS);
     }
 
-    /** Replans for the given members. Returns how many were left out; see {@link #fitting}. */
-    int renew(PlanRoster roster) {
-        Optional<PlanRoster.Entry> root = roster.best();
+    /** Replans for the given members. Returns how many were left out; see {@link #membersThatFit}. */
+    int update(PlanRoster roster) {
+        Optional<PlanRoster.Entry> root = roster.highestRanked();
         if (root.isEmpty()) {
             forest = null;
             indices.clear();
             return 0;
         }
-        List<PlanRoster.Entry> fitting = fitting(root.get(), roster);
+        List<PlanRoster.Entry> fitting = membersThatFit(root.get(), roster);
         assignIndices(fitting);
         TreeMap<Integer, Integer> limits = new TreeMap<>();
         for (PlanRoster.Entry entry : fitting) {
@@ -62,7 +62,7 @@ final class Plan {
     }
 
     /** Returns the member's place; {@link Place#NONE} for the root and for members that are not in the plan. */
-    Place of(NodeId node) {
+    Place placeOf(NodeId node) {
         Integer index = indices.get(node);
         Forest planned = forest;
         if (index == null || planned == null) {
@@ -83,10 +83,10 @@ final class Plan {
         alternatives.remove(Forest.NONE);
         alternatives.remove(parent);
         return new Place(
-                Optional.of(name(parent)),
+                Optional.of(nodeAt(parent)),
                 alternatives.stream()
                         .limit(PlannedSettings.ALTERNATIVE_LIMIT)
-                        .map(this::name)
+                        .map(this::nodeAt)
                         .toList());
     }
 
@@ -94,7 +94,7 @@ final class Plan {
      * Returns the members that fit in the tree. If the sum of all fan-outs is too small for all members, the
      * lowest-ranked members with fan-out 0 are left out. A root with fan-out 0 is returned alone.
      */
-    private static List<PlanRoster.Entry> fitting(PlanRoster.Entry root, PlanRoster roster) {
+    private static List<PlanRoster.Entry> membersThatFit(PlanRoster.Entry root, PlanRoster roster) {
         if (root.member.slots() == 0) {
             return List.of(root);
         }
@@ -122,23 +122,23 @@ final class Plan {
         }
         int free = 0;
         for (NodeId newcomer : newcomers) {
-            while (names.containsKey(free)) {
+            while (nodesByIndex.containsKey(free)) {
                 free++;
             }
             next.put(newcomer, free++);
         }
         indices = next;
-        names.clear();
-        indices.forEach((node, index) -> names.put(index, node));
+        nodesByIndex.clear();
+        indices.forEach((node, index) -> nodesByIndex.put(index, node));
     }
 
     private Forest computeForest(ForestRoster members) {
-        Forest fresh = Forest.plan(predictions, members, settings.forest());
+        Forest fresh = Forest.plan(predictions, members, settings.forestSettings());
         if (forest == null || forest.roster().source() != members.source()) {
             return fresh;
         }
-        Forest kept = forest.replan(predictions, members, settings.forest());
-        double bound = (1 - RENEW_GAIN) * kept.meanDelayNanos(STRIPE);
+        Forest kept = forest.replan(predictions, members, settings.forestSettings());
+        double bound = (1 - FRESH_PLAN_GAIN) * kept.meanDelayNanos(STRIPE);
         return fresh.meanDelayNanos(STRIPE) < bound ? fresh : kept;
     }
 
@@ -160,8 +160,8 @@ final class Plan {
         return index;
     }
 
-    private NodeId name(int index) {
-        NodeId name = names.get(index);
+    private NodeId nodeAt(int index) {
+        NodeId name = nodesByIndex.get(index);
         if (name == null) {
             throw new IllegalStateException("no member of the plan has index " + index);
         }

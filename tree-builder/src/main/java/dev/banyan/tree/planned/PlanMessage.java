@@ -19,7 +19,7 @@ public sealed interface PlanMessage extends TreeMessage {
     void accept(NodeId from, Visitor visitor);
 
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
-    boolean isPossible(NodeId from);
+    boolean isValid(NodeId from);
 
     /**
      * A member's heartbeat to the node that it considers the planner. The response is {@link Heard}, {@link Placed} or
@@ -36,7 +36,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return member.id().equals(from)
                     && member.rank().node().equals(from)
                     && member.slots() <= SLOTS_MAX
@@ -57,7 +57,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return true;
         }
 
@@ -85,7 +85,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return epoch > 0 && alternatives.size() <= ALTERNATIVES_MAX;
         }
 
@@ -110,7 +110,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return limit > 0;
         }
 
@@ -128,7 +128,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return true;
         }
 
@@ -146,7 +146,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return true;
         }
 
@@ -164,7 +164,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public boolean isPossible(NodeId from) {
+        public boolean isValid(NodeId from) {
             return true;
         }
 

@@ -62,7 +62,7 @@ final class PlanRoster {
     }
 
     /** Records a heartbeat. Returns whether a new plan is needed, because the member is new or has changed. */
-    boolean hear(Member member, Coordinate coordinate) {
+    boolean recordHeartbeat(Member member, Coordinate coordinate) {
         Entry entry = entries.get(member.id());
         boolean isNewOrChanged = entry == null || !entry.member.equals(member);
         if (entry == null) {
@@ -76,7 +76,7 @@ final class PlanRoster {
     }
 
     /** Returns the highest-ranked member, which becomes the root. */
-    Optional<Entry> best() {
+    Optional<Entry> highestRanked() {
         Entry best = null;
         for (Entry entry : entries.values()) {
             if (best == null || entry.member.rank().isBetterThan(best.member.rank())) {
@@ -93,7 +93,7 @@ final class PlanRoster {
 
     /** Removes the other members whose heartbeats have timed out. Returns whether there were any. */
     boolean forgetSilent() {
-        long timeout = PlannedSettings.HERE_TIMEOUT.toNanos();
+        long timeout = PlannedSettings.HEARTBEAT_TIMEOUT.toNanos();
         return entries.values()
                 .removeIf(entry -> state.now - entry.heardNanos >= timeout && !entry.id.equals(state.self));
     }

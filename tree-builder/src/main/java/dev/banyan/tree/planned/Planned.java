@@ -107,7 +107,7 @@ public final class Planned implements TreeProtocol {
             return;
         }
         peers.forget(gone);
-        placement.follow(contacts.get(0));
+        placement.setPlanner(contacts.get(0));
         planner.contactsChanged(gone);
         if (!started) {
             started = true;
@@ -119,7 +119,7 @@ public final class Planned implements TreeProtocol {
         if (!(message instanceof PlanMessage typed) || !started || from.equals(state.self)) {
             return;
         }
-        if (typed.isPossible(from)) {
+        if (typed.isValid(from)) {
             typed.accept(from, messageHandler);
         } else {
             state.counters.malformed++;
@@ -193,13 +193,13 @@ public final class Planned implements TreeProtocol {
 
         @Override
         public void rttMeasured(Input.RttMeasured input) {
-            peers.measured(input.peer(), input.rttNanos());
+            peers.onLinkRtt(input.peer(), input.rttNanos());
             runDueWork();
         }
 
         @Override
         public void leaveRequested(Input.LeaveRequested input) {
-            placement.bye();
+            placement.sendBye();
             left = true;
         }
     }

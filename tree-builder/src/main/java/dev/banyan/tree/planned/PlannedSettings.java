@@ -16,13 +16,13 @@ public record PlannedSettings(Duration hereInterval, int memberLimit) {
      * The time after which the planner removes a silent member, and after which a member discards its position if the
      * planner is silent. With the default {@code hereInterval}, this timeout expires after three lost heartbeats.
      */
-    static final Duration HERE_TIMEOUT = Duration.ofSeconds(16);
+    static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(16);
 
     /** The maximum number of optimisation passes. Each takes time quadratic in the number of members. */
     private static final int IMPROVEMENT_ROUNDS = 5;
 
     /** The fraction of the tree's edges that an incremental plan may change for optimisation. */
-    private static final double CHANGE_SHARE = 0.02;
+    private static final double CHANGED_FRACTION_MAX = 0.02;
 
     /** The maximum number of alternative parents sent to a member. */
     static final int ALTERNATIVE_LIMIT = 8;
@@ -32,12 +32,12 @@ public record PlannedSettings(Duration hereInterval, int memberLimit) {
         // Each heartbeat costs two messages, about 200 bytes in total.
         return new PlannedSettings(
                 s.durationBetween(
-                        Duration.ofMillis(1), HERE_TIMEOUT.dividedBy(2), "here-interval", Duration.ofSeconds(5)),
+                        Duration.ofMillis(1), HEARTBEAT_TIMEOUT.dividedBy(2), "here-interval", Duration.ofSeconds(5)),
                 s.intBetween(2, 20_000, "member-limit"));
     }
 
     /** Returns the settings with which {@code Forest}, which can plan several trees, plans a single tree. */
-    ForestSettings forest() {
-        return new ForestSettings(1, IMPROVEMENT_ROUNDS, CHANGE_SHARE);
+    ForestSettings forestSettings() {
+        return new ForestSettings(1, IMPROVEMENT_ROUNDS, CHANGED_FRACTION_MAX);
     }
 }

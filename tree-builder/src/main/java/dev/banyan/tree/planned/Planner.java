@@ -8,26 +8,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the plan of the tree while this member is the planner. It replans when the membership changes, but at most once per
- * {@link #PLAN_INTERVAL}, and also every {@link #RENEW_INTERVAL}, because the members' coordinates keep converging.
+ * {@link #PLAN_INTERVAL_MIN}, and also every {@link #REPLAN_INTERVAL}, because the members' coordinates keep converging.
  *
  * <p>After each plan, the planner notifies each member that is new, whose parent or first alternative has changed, or
  * one of whose alternatives has left. Heartbeats from members ({@link PlanMessage.Here}) are recorded even while this
  * member is not the planner, in case it is about to become the planner.
  */
 final class Planner {
-    private static final Duration PLAN_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration PLAN_INTERVAL_MIN = Duration.ofSeconds(2);
 
     /** The interval between plans while the membership is unchanged. */
-    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(20);
+    private static final Duration REPLAN_INTERVAL = Duration.ofSeconds(20);
 
     private final PlanState state;
     private final Placement ownPlacement;
     private final PlanRoster roster;
     private @Nullable Plan plan;
     private long epoch;
-    private long plannedNanos;
-    private long planAtNanos = PlanState.NEVER;
-    private long sweepAtNanos = PlanState.NEVER;
+    private long lastPlanNanos;
+    private long nextPlanNanos = PlanState.NEVER;
+    private long expiryCheckNanos = PlanState.NEVER;
     private boolean refusalReported;
 
     Planner(PlanState state, Placement ownPlacement) {
@@ -37,10 +37,10 @@ final class Planner {
     }
 
     long wakeNanos() {
-        return Math.min(sweepAtNanos, planAtNanos);
+        return Math.min(expiryCheckNanos, nextPlanNanos);
     }
 
-    /** Forgets departed members, and assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL} for heartbeats. */
+    /** Forgets departed members, and assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL_MIN} for heartbeats. */
     void contactsChanged(Collection<NodeId> gone) {
         if (roster.forget(gone)) {
             planSoon();
@@ -48,12 +48,12 @@ final class Planner {
         boolean isPlanner = ownPlacement.isOwnPlanner();
         if (isPlanner && plan == null) {
             plan = new Plan(state.settings);
-            plannedNanos = state.now;
+            lastPlanNanos = state.now;
             planSoon();
-            sweepSoon();
+            scheduleExpiryCheck();
         } else if (!isPlanner) {
             plan = null;
-            planAtNanos = PlanState.NEVER;
+            nextPlanNanos = PlanState.NEVER;
         }
     }
 
@@ -66,10 +66,10 @@ final class Planner {
             refuse(from);
             return;
         }
-        if (roster.hear(here.member(), here.coordinate())) {
+        if (roster.recordHeartbeat(here.member(), here.coordinate())) {
             planSoon();
         }
-        sweepSoon();
+        scheduleExpiryCheck();
         PlanRoster.Entry entry = roster.find(from);
         if (plan == null || entry == null) {
             return;
@@ -88,30 +88,30 @@ final class Planner {
     }
 
     void tick() {
-        if (state.now >= sweepAtNanos) {
-            sweepAtNanos = PlanState.NEVER;
+        if (state.now >= expiryCheckNanos) {
+            expiryCheckNanos = PlanState.NEVER;
             if (roster.forgetSilent()) {
                 planSoon();
             }
             refusalReported &= !roster.hasRoom();
             if (plan != null || !roster.entries().isEmpty()) {
-                sweepSoon();
+                scheduleExpiryCheck();
             }
         }
-        if (plan != null && state.now >= planAtNanos) {
+        if (plan != null && state.now >= nextPlanNanos) {
             plan(plan);
         }
     }
 
     private void plan(Plan current) {
-        roster.hear(state.member, state.vivaldi.coordinate());
-        state.counters.unplaced = current.renew(roster);
+        roster.recordHeartbeat(state.member, state.vivaldi.coordinate());
+        state.counters.unplaced = current.update(roster);
         state.counters.plans++;
         epoch++;
-        plannedNanos = state.now;
-        planAtNanos = state.now + RENEW_INTERVAL.toNanos();
+        lastPlanNanos = state.now;
+        nextPlanNanos = state.now + REPLAN_INTERVAL.toNanos();
         for (PlanRoster.Entry entry : roster.entries()) {
-            Place next = current.of(entry.id);
+            Place next = current.placeOf(entry.id);
             boolean unchanged = entry.placedEpoch != 0
                     && next.isSimilarTo(entry.place)
                     && entry.place.alternatives().stream().allMatch(roster::contains);
@@ -140,19 +140,19 @@ final class Planner {
         state.send(from, new PlanMessage.Refused(limit));
         if (!refusalReported) {
             refusalReported = true;
-            state.tell(new TreeEvent.GroupOutgrewBuilder(from, limit));
+            state.emit(new TreeEvent.GroupOutgrewBuilder(from, limit));
         }
     }
 
     private void planSoon() {
         if (plan != null) {
-            long earliest = plannedNanos + PLAN_INTERVAL.toNanos();
-            planAtNanos = Math.min(planAtNanos, Math.max(state.now, earliest));
+            long earliest = lastPlanNanos + PLAN_INTERVAL_MIN.toNanos();
+            nextPlanNanos = Math.min(nextPlanNanos, Math.max(state.now, earliest));
         }
     }
 
-    private void sweepSoon() {
-        sweepAtNanos =
-                Math.min(sweepAtNanos, state.now + state.settings.hereInterval().toNanos());
+    private void scheduleExpiryCheck() {
+        expiryCheckNanos = Math.min(
+                expiryCheckNanos, state.now + state.settings.hereInterval().toNanos());
     }
 }

@@ -13,7 +13,7 @@ public abstract class BuilderPeer {
     public final NodeId id;
 
     /** The round-trip time in the last offer; 0 if that offer did not include the peer. */
-    long offeredNanos;
+    long offeredRttNanos;
 
     protected BuilderPeer(NodeId id) {
         this.id = id;
@@ -24,6 +24,6 @@ public abstract class BuilderPeer {
 
     /** Whether the last offer included this peer. */
     public final boolean isOffered() {
-        return offeredNanos != 0;
+        return offeredRttNanos != 0;
     }
 }

@@ -39,8 +39,8 @@ public abstract class BuilderState {
     }
 
     /** Publishes an event. */
-    public final void tell(TreeEvent event) {
-        effects.add(new Effect.Tell(event));
+    public final void emit(TreeEvent event) {
+        effects.add(new Effect.Emit(event));
     }
 
     /**
@@ -52,20 +52,21 @@ public abstract class BuilderState {
         if (!differsFromOffer(chosen)) {
             return;
         }
-        offered.forEach(peer -> peer.offeredNanos = 0);
+        offered.forEach(peer -> peer.offeredRttNanos = 0);
         offered = new ArrayList<>(chosen);
         offered.sort(BuilderPeer.NEAREST_FIRST);
         List<Candidate> candidates = new ArrayList<>(offered.size());
         for (BuilderPeer peer : offered) {
-            peer.offeredNanos = peer.roundTripNanos();
-            candidates.add(new Candidate(peer.id, peer.offeredNanos));
+            peer.offeredRttNanos = peer.roundTripNanos();
+            candidates.add(new Candidate(peer.id, peer.offeredRttNanos));
         }
         effects.add(new Effect.OfferCandidates(candidates));
     }
 
     private boolean differsFromOffer(List<? extends BuilderPeer> peers) {
         for (BuilderPeer peer : peers) {
-            if (!peer.isOffered() || Math.abs(peer.roundTripNanos() - peer.offeredNanos) > peer.offeredNanos / 10) {
+            if (!peer.isOffered()
+                    || Math.abs(peer.roundTripNanos() - peer.offeredRttNanos) > peer.offeredRttNanos / 10) {
                 return true;
             }
         }

@@ -88,10 +88,10 @@ public sealed interface Effect {
     }
 
     /** Publishes a change of the tree at this node to the event log and the other listeners. */
-    record Tell(TreeEvent event) implements Effect {
+    record Emit(TreeEvent event) implements Effect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.tell(this);
+            visitor.emit(this);
         }
     }
 
@@ -111,6 +111,6 @@ public sealed interface Effect {
 
         void closeLink(CloseLink effect);
 
-        void tell(Tell effect);
+        void emit(Emit effect);
     }
 }

@@ -33,17 +33,17 @@ public record Member(
     }
 
     /** Returns a copy with the given site. */
-    public Member in(Site other) {
+    public Member withSite(Site other) {
         return new Member(id, rank, slots, dataAddress, Optional.of(other), connectivity);
     }
 
     /** Returns a copy with the given connectivity. */
-    public Member with(Connectivity other) {
+    public Member withConnectivity(Connectivity other) {
         return new Member(id, rank, slots, dataAddress, site, Optional.of(other));
     }
 
     /** Returns a copy with the given root preference and number of slots. */
-    public Member ranked(int preference, int otherSlots) {
+    public Member withPreferenceAndSlots(int preference, int otherSlots) {
         return new Member(id, new Rank(preference, rank.age(), id), otherSlots, dataAddress, site, connectivity);
     }
 

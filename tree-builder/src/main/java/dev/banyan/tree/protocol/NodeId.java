@@ -12,7 +12,7 @@ import java.util.List;
  *     that {@link #edge} or {@link #outbound} creates
  */
 public record NodeId(String name, long incarnation, String address) implements Comparable<NodeId> {
-    private static final String EDGE = "edge:";
+    private static final String EDGE_PREFIX = "edge:";
 
     /** The address of an edge node that only dials out. */
     public static final String OUTBOUND = "outbound";
@@ -28,7 +28,7 @@ public record NodeId(String name, long incarnation, String address) implements C
 
     /** Returns the identity of an edge node that accepts links at {@code host:port}. */
     public static NodeId edge(String name, long incarnation, String linkAddress) {
-        return new NodeId(name, incarnation, EDGE + linkAddress);
+        return new NodeId(name, incarnation, EDGE_PREFIX + linkAddress);
     }
 
     /** Returns the identity of an edge node that only dials out. */
@@ -60,7 +60,7 @@ public record NodeId(String name, long incarnation, String address) implements C
      * Returns {@code host:port} of a core node's control channel or of an edge node's link port, or {@code outbound}.
      */
     public String displayAddress() {
-        return hasLinkAddress() ? address.substring(EDGE.length()) : address;
+        return hasLinkAddress() ? address.substring(EDGE_PREFIX.length()) : address;
     }
 
     /**
@@ -68,7 +68,7 @@ public record NodeId(String name, long incarnation, String address) implements C
      * the same prefix, but no second colon.
      */
     private boolean hasLinkAddress() {
-        return address.startsWith(EDGE) && address.indexOf(':', EDGE.length()) >= 0;
+        return address.startsWith(EDGE_PREFIX) && address.indexOf(':', EDGE_PREFIX.length()) >= 0;
     }
 
     @Override

@@ -19,7 +19,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
 
     public static final int PATH_CHARS_MAX = 128;
 
-    private static final String NAT = "nat-";
+    private static final String NAT_PREFIX = "nat-";
 
     public Site {
         if (path.length() > PATH_CHARS_MAX || path.chars().anyMatch(Character::isISOControl)) {
@@ -38,7 +38,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
     }
 
     /** Returns an inferred site with a single level, which is named after the given member. */
-    public static Site around(String member) {
+    public static Site inferredNear(String member) {
         return inferred("near-", member);
     }
 
@@ -47,7 +47,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
      * unrelated networks can share a public address.
      */
     public static Site behindNat(String publicAddress, String member) {
-        return inferred(NAT + publicAddress + "/", member);
+        return inferred(NAT_PREFIX + publicAddress + "/", member);
     }
 
     private static Site inferred(String prefix, String member) {
@@ -57,21 +57,21 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
 
     /** Whether this site was created by {@link #behindNat}. */
     public boolean isNatSite() {
-        return inferred && path.startsWith(NAT);
+        return inferred && path.startsWith(NAT_PREFIX);
     }
 
     /**
      * Returns a key that is equal for sites whose members may be on one local network. For a site that {@link
      * #behindNat} created, the key is derived from the public address. For other sites, it is the path.
      */
-    public String network() {
+    public String networkKey() {
         int end = isNatSite() ? path.indexOf('/') : -1;
         return end < 0 ? path : path.substring(0, end);
     }
 
-    /** Whether both sites have the same {@link #network}. */
+    /** Whether both sites have the same {@link #networkKey}. */
     public boolean sharesNetworkWith(Site other) {
-        return network().equals(other.network());
+        return networkKey().equals(other.networkKey());
     }
 
     /** Whether this is {@link #NONE}. */

@@ -14,10 +14,11 @@ public record WireVersions(int oldest, int newest) {
     public static final WireVersions OWN = new WireVersions(5, 6);
 
     /** The advice to the operator of a node that is too old for this build. */
-    public static final String UPGRADE_STEP = "upgrade it to 0.3.0 first, or stop all nodes and upgrade them together";
+    public static final String UPGRADE_ADVICE =
+            "upgrade it to 0.3.0 first, or stop all nodes and upgrade them together";
 
     /** The versions assumed for a node that does not announce its versions. Nodes have announced them since version 4. */
-    public static final WireVersions UNTOLD = new WireVersions(3, 3);
+    public static final WireVersions UNANNOUNCED = new WireVersions(3, 3);
 
     public WireVersions {
         if (oldest < 0 || newest < oldest) {
@@ -26,12 +27,12 @@ public record WireVersions(int oldest, int newest) {
     }
 
     /** Whether the two ranges overlap. */
-    public boolean meets(WireVersions other) {
+    public boolean overlaps(WireVersions other) {
         return newest >= other.oldest && other.newest >= oldest;
     }
 
-    /** Returns the newest version in both ranges. Valid only if they {@linkplain #meets overlap}. */
-    public int common(WireVersions other) {
+    /** Returns the newest version in both ranges. Valid only if they {@linkplain #overlaps overlap}. */
+    public int newestCommon(WireVersions other) {
         return Math.min(newest, other.newest);
     }
 
@@ -42,19 +43,19 @@ public record WireVersions(int oldest, int newest) {
      * @param self the name and address of the node that supports these versions
      * @param peer the name and address of the other node
      */
-    public Optional<String> obstacle(String self, WireVersions theirs, String peer) {
-        if (meets(theirs)) {
+    public Optional<String> incompatibility(String self, WireVersions theirs, String peer) {
+        if (overlaps(theirs)) {
             return Optional.empty();
         }
         return Optional.of(
                 newest < theirs.oldest
                         ? tooOld(self, newest, peer, theirs.oldest) + "upgrade it"
-                        : tooOld(peer, theirs.newest, self, oldest) + UPGRADE_STEP);
+                        : tooOld(peer, theirs.newest, self, oldest) + UPGRADE_ADVICE);
     }
 
-    /** Like {@link #obstacle(String, WireVersions, String)}, for two nodes whose identities are known. */
-    public Optional<String> obstacle(NodeId self, WireVersions theirs, NodeId peer) {
-        return obstacle(nameAndAddress(self), theirs, nameAndAddress(peer));
+    /** Like {@link #incompatibility(String, WireVersions, String)}, for two nodes whose identities are known. */
+    public Optional<String> incompatibility(NodeId self, WireVersions theirs, NodeId peer) {
+        return incompatibility(nameAndAddress(self), theirs, nameAndAddress(peer));
     }
 
     private static String nameAndAddress(NodeId node) {

@@ -22,5 +22,5 @@ public interface RosterRecord<C extends RosterRecord<C>> {
     boolean gone();
 
     /** Returns a record that ends this attachment without marking the member as gone. */
-    C ended();
+    C asEnded();
 }

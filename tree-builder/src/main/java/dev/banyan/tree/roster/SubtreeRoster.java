@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /** The reason why a member was removed from the roster. */
-    protected enum Loss {
+    protected enum RemovalCause {
         /** The member has exited or left, and will never return under this ID. Only at the root. */
         GONE,
         /** The member was evicted because it was missing for longer than the grace period. Only at the root. */
@@ -67,9 +67,9 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private final LinkedHashMap<NodeId, Integer> branchSizes = new LinkedHashMap<>();
     private final LinkedHashMap<NodeId, Absence> missing = new LinkedHashMap<>();
     /** The records queued for the parent, ancestors before their descendants. */
-    private final LinkedHashMap<NodeId, C> news = new LinkedHashMap<>();
-    /** The members whose subtrees are still to be sent for {@link #reportAll}, ahead of {@link #news}. */
-    private final ArrayDeque<NodeId> unreported = new ArrayDeque<>();
+    private final LinkedHashMap<NodeId, C> reportQueue = new LinkedHashMap<>();
+    /** The members whose subtrees are still to be sent for {@link #reportAll}, ahead of {@link #reportQueue}. */
+    private final ArrayDeque<NodeId> subtreesToReport = new ArrayDeque<>();
     /** No grace period expires before this time. */
     private long evictionNanos = Long.MAX_VALUE;
 
@@ -107,9 +107,9 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /**
      * Called when a member is removed from the roster.
      *
-     * @param last the member's last record; for {@link Loss#GONE}, the record that reported the loss
+     * @param last the member's last record; for {@link RemovalCause#GONE}, the record that reported the loss
      */
-    protected abstract void forgotten(C last, Loss loss);
+    protected abstract void memberRemoved(C last, RemovalCause loss);
 
     /** Called when a record is rejected because the roster is full. */
     protected void refused(C memberRecord) {}
@@ -189,7 +189,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     }
 
     /** Returns a member's descendants breadth first. Tolerates cycles, which records of different ages can form. */
-    protected Collection<NodeId> below(NodeId top) {
+    protected Collection<NodeId> descendants(NodeId top) {
         Collection<NodeId> children = childrenOf(top);
         if (children.isEmpty()) {
             return children;
@@ -219,7 +219,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         boolean isNew = false;
         LinkedHashMap<NodeId, List<C>> byReportedParent = new LinkedHashMap<>();
         for (C memberRecord : memberRecords) {
-            isNew |= !isKnown(via, memberRecord);
+            isNew |= !isUnchanged(via, memberRecord);
             memberRecord
                     .parent()
                     .ifPresent(parent -> byReportedParent
@@ -229,7 +229,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         memberRecords.forEach(this::markSubtreeMissing);
         for (C memberRecord : memberRecords) {
             if (memberRecord.parent().isEmpty()) {
-                ended(via, memberRecord);
+                applyEnd(via, memberRecord);
             }
         }
         Deque<NodeId> accepted = new ArrayDeque<>();
@@ -243,7 +243,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
                 // If any record of the report is new, forward all of them, including unchanged ones. The new record of
                 // a member makes each ancestor mark that member's descendants as missing. The ancestor needs the
                 // unchanged records of those descendants to clear the marks.
-                if (attach(via, memberRecord, isNew)) {
+                if (applyAttachment(via, memberRecord, isNew)) {
                     accepted.add(memberRecord.node());
                 }
             }
@@ -255,7 +255,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return known != null && known.via().equals(via) && !missing.containsKey(node);
     }
 
-    private boolean isKnown(NodeId via, C memberRecord) {
+    private boolean isUnchanged(NodeId via, C memberRecord) {
         Entry<C> known = entries.get(memberRecord.node());
         return known != null && known.memberRecord().equals(memberRecord) && isInBranch(via, memberRecord.node());
     }
@@ -267,7 +267,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
                 known == null || memberRecord.number() > known.memberRecord().number();
         if (!node.equals(self) && memberRecord.parent().isPresent() && isNew) {
             Absence absence = new Absence(nowNanos());
-            below(node).forEach(member -> markMissing(member, absence));
+            descendants(node).forEach(member -> markMissing(member, absence));
         }
     }
 
@@ -281,7 +281,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * an ancestor of the member has moved there, the record from the old branch is ignored unless the member is
      * missing.
      */
-    private void ended(NodeId via, C memberRecord) {
+    private void applyEnd(NodeId via, C memberRecord) {
         NodeId node = memberRecord.node();
         Entry<C> known = entries.get(node);
         if (known == null) {
@@ -298,18 +298,18 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             return;
         }
         if (!isRoot()) {
-            forgetSubtree(node, Loss.DETACHED);
+            forgetSubtree(node, RemovalCause.DETACHED);
             enqueue(memberRecord);
         } else if (memberRecord.gone()) {
             List.copyOf(childrenOf(node)).forEach(child -> markMissing(child, new Absence(nowNanos())));
-            forget(known, memberRecord, Loss.GONE);
+            forget(known, memberRecord, RemovalCause.GONE);
         } else {
             markMissing(node, new Absence(nowNanos()));
         }
     }
 
     /** Applies a record that begins an attachment, and returns whether it was accepted. {@code passOn} also queues it for the parent. */
-    private boolean attach(NodeId via, C memberRecord, boolean passOn) {
+    private boolean applyAttachment(NodeId via, C memberRecord, boolean passOn) {
         NodeId node = memberRecord.node();
         NodeId parent = memberRecord.parent().orElseThrow();
         // Only a child's own branch may report it as a child of this node.
@@ -347,7 +347,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         entries.put(node, now);
         if (known == null || !known.parent().equals(now.parent())) {
             if (known != null) {
-                leaveParent(known);
+                unlinkFromParent(known);
             }
             byParent.computeIfAbsent(now.parent(), p -> new LinkedHashSet<>()).add(node);
         }
@@ -357,7 +357,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         addToBranchSize(now.via(), 1);
     }
 
-    private void leaveParent(Entry<C> entry) {
+    private void unlinkFromParent(Entry<C> entry) {
         LinkedHashSet<NodeId> siblings = byParent.get(entry.parent());
         if (siblings != null && siblings.remove(entry.memberRecord().node()) && siblings.isEmpty()) {
             byParent.remove(entry.parent());
@@ -386,9 +386,9 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         for (NodeId node : overdue) {
             Entry<C> known = entries.get(node);
             if (known != null) {
-                forgetSubtree(node, isRoot() ? Loss.EVICTED : Loss.DETACHED);
+                forgetSubtree(node, isRoot() ? RemovalCause.EVICTED : RemovalCause.DETACHED);
                 if (!isRoot()) {
-                    enqueue(known.memberRecord().ended());
+                    enqueue(known.memberRecord().asEnded());
                 }
             }
         }
@@ -399,8 +399,8 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return missing.isEmpty() ? Long.MAX_VALUE : evictionNanos;
     }
 
-    private void forgetSubtree(NodeId top, Loss loss) {
-        List<NodeId> all = new ArrayList<>(below(top));
+    private void forgetSubtree(NodeId top, RemovalCause loss) {
+        List<NodeId> all = new ArrayList<>(descendants(top));
         all.add(top);
         for (NodeId node : all) {
             Entry<C> entry = entries.get(node);
@@ -416,41 +416,41 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * one that ends the attachment, so that ancestors do not keep the member at its previous position.
      */
     private void withdraw(NodeId node) {
-        C queued = news.remove(node);
+        C queued = reportQueue.remove(node);
         if (queued != null && queued.number() > 1) {
-            news.put(node, queued.ended());
+            reportQueue.put(node, queued.asEnded());
         }
     }
 
-    private void forget(Entry<C> entry, C last, Loss loss) {
+    private void forget(Entry<C> entry, C last, RemovalCause loss) {
         NodeId node = last.node();
         entries.remove(node);
-        leaveParent(entry);
+        unlinkFromParent(entry);
         addToBranchSize(entry.via(), -1);
         missing.remove(node);
-        forgotten(last, loss);
+        memberRemoved(last, loss);
     }
 
     // ---- Reports to the parent
 
     private void requeue(NodeId node) {
-        C queued = news.remove(node);
+        C queued = reportQueue.remove(node);
         if (queued != null) {
-            news.put(node, queued);
+            reportQueue.put(node, queued);
         }
     }
 
     private void enqueue(C memberRecord) {
         NodeId node = memberRecord.node();
-        C queued = news.get(node);
+        C queued = reportQueue.get(node);
         if (queued != null && queued.number() > memberRecord.number()) {
             return;
         }
         if (queued != null && queued.number() < memberRecord.number()) {
             // Move the record to the end of the queue, behind the record of its new parent.
-            news.remove(node);
+            reportQueue.remove(node);
         }
-        news.put(node, memberRecord);
+        reportQueue.put(node, memberRecord);
     }
 
     /**
@@ -459,37 +459,37 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * through their new parents.
      */
     public void reportAll() {
-        news.values().removeIf(memberRecord -> memberRecord.parent().isPresent());
-        unreported.clear();
-        unreported.addAll(childrenOf(self));
+        reportQueue.values().removeIf(memberRecord -> memberRecord.parent().isPresent());
+        subtreesToReport.clear();
+        subtreesToReport.addAll(childrenOf(self));
     }
 
     /** Whether any records are waiting to be reported to the parent. */
-    public boolean hasNews() {
-        return !news.isEmpty() || !unreported.isEmpty();
+    public boolean hasRecordsToReport() {
+        return !reportQueue.isEmpty() || !subtreesToReport.isEmpty();
     }
 
     /** Discards the records that are waiting to be reported, for a node that has no parent to report to. */
-    public void dropNews() {
-        news.clear();
-        unreported.clear();
+    public void dropRecordsToReport() {
+        reportQueue.clear();
+        subtreesToReport.clear();
     }
 
     /** Dequeues at most {@code most} membership records for a report, ancestors before their descendants. */
-    public List<C> takeNews(int most) {
-        List<C> taken = new ArrayList<>(Math.min(most, news.size() + unreported.size()));
-        while (taken.size() < most && !unreported.isEmpty()) {
-            NodeId node = unreported.remove();
+    public List<C> takeRecordsToReport(int most) {
+        List<C> taken = new ArrayList<>(Math.min(most, reportQueue.size() + subtreesToReport.size()));
+        while (taken.size() < most && !subtreesToReport.isEmpty()) {
+            NodeId node = subtreesToReport.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
                 // If this member also has a record in the report queue, that record stays there and is sent again. The
                 // queue may hold an earlier record of an ancestor's move, which makes the parent mark this member as
                 // missing. The repeated record then clears the mark.
                 taken.add(entry.memberRecord());
-                unreported.addAll(childrenOf(node));
+                subtreesToReport.addAll(childrenOf(node));
             }
         }
-        Iterator<C> waiting = news.values().iterator();
+        Iterator<C> waiting = reportQueue.values().iterator();
         while (taken.size() < most && waiting.hasNext()) {
             taken.add(waiting.next());
             waiting.remove();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Kernel {
     /** The limit on wake-ups at one instant. Exceeding it indicates livelock: the process keeps requesting a time in the past. */
-    private static final int WAKES_AT_ONCE_MAX = 1000;
+    private static final int WAKES_PER_INSTANT_MAX = 1000;
 
     private static final SimEvent WAKE = new SimEvent.Wake();
 
@@ -21,7 +21,7 @@ final class Kernel {
     final Uplinks uplinks = new Uplinks(timeline);
     final Links links;
     final LinkSender sender;
-    final Checks checks;
+    final InvariantChecker checks;
     private final EffectRunner runner = new EffectRunner();
     private @Nullable NodeState[] nodes = new @Nullable NodeState[64];
     private int nodeCount;
@@ -29,7 +29,12 @@ final class Kernel {
     private boolean handling;
     private int frozenCount;
 
-    Kernel(SimSettings settings, SimDelay delay, RandomGenerator random, SimCategories categories, Checks checks) {
+    Kernel(
+            SimSettings settings,
+            SimDelay delay,
+            RandomGenerator random,
+            SimCategories categories,
+            InvariantChecker checks) {
         this.metrics = new SimMetrics(categories, timeline);
         this.network = new Network(settings, delay, random, metrics);
         this.sender = new LinkSender(timeline, network, settings, metrics, uplinks);
@@ -42,15 +47,15 @@ final class Kernel {
         return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
     }
 
-    /** Calls {@link SimProcess#disturbed} on all processes if the network is still calm. Must therefore precede the fault. */
-    void disturb() {
+    /** Calls {@link SimProcess#beforeDisturbance} on all processes if the network is still calm. Must therefore precede the fault. */
+    void announceDisturbance() {
         if (!isCalm()) {
             return;
         }
         for (int i = 0; i < nodeCount; i++) {
             NodeState state = nodes[i];
             if (state != null && state.alive) {
-                state.process.disturbed(timeline.nowNanos());
+                state.process.beforeDisturbance(timeline.nowNanos());
                 scheduleWake(state);
             }
         }
@@ -61,7 +66,7 @@ final class Kernel {
         for (int i = 0; i < nodeCount; i++) {
             NodeState state = nodes[i];
             if (state != null && state.alive) {
-                for (SimLinkEnd end : state.links.byId()) {
+                for (SimLinkEnd end : state.links.sortedById()) {
                     if (end.state == SimLinkEnd.State.OPEN && network.isBlocked(i, end.peerNode)) {
                         return false;
                     }
@@ -113,7 +118,7 @@ final class Kernel {
     }
 
     void freeze(NodeState state) {
-        disturb();
+        announceDisturbance();
         if (!state.frozen) {
             state.frozen = true;
             frozenCount++;
@@ -154,22 +159,22 @@ final class Kernel {
             case DIAL ->
                 links.dialArrived((SimLinkEnd) required(subject), node(nodeIndex), required(message), (int) number);
             case LINK_RESUME -> sender.resume((SimLinkEnd) required(subject));
-            case LINK_RELEASE -> release((SimLinkEnd) required(subject));
+            case LINK_RELEASE -> releaseHeld((SimLinkEnd) required(subject));
             case UPLINK_SENT -> uplinkSent((NodeState) required(subject));
             case DATAGRAM -> datagramArrived(nodeIndex, number, required(message));
             case LINK_ARRIVAL -> {
                 SimLinkEnd end = (SimLinkEnd) required(subject);
                 if (links.admitOrHold(end, required(message), (int) number)) {
-                    handOver(end.node, kind, number, subject, message);
+                    handleOrDefer(end.node, kind, number, subject, message);
                 }
             }
-            case STARTED -> handOver((NodeState) required(subject), kind, number, subject, message);
+            case STARTED -> handleOrDefer((NodeState) required(subject), kind, number, subject, message);
             case LINK_CUT, LINK_DRAINED, DIAL_TIMEOUT ->
-                handOver(((SimLinkEnd) required(subject)).node, kind, number, subject, message);
+                handleOrDefer(((SimLinkEnd) required(subject)).node, kind, number, subject, message);
             case COMMAND -> {
                 NodeState state = node(nodeIndex);
                 if (state != null) {
-                    handOver(state, kind, number, subject, message);
+                    handleOrDefer(state, kind, number, subject, message);
                 }
             }
             case WAKE -> throw new IllegalStateException("wakes have their own queue");
@@ -177,7 +182,7 @@ final class Kernel {
     }
 
     /** Delivers an event to the process, defers it if the process is frozen, or drops it if the process is dead. */
-    private void handOver(
+    private void handleOrDefer(
             NodeState state, EventKind kind, long number, @Nullable Object subject, @Nullable Object message) {
         if (!state.alive) {
             return;
@@ -192,21 +197,21 @@ final class Kernel {
     private void handle(
             NodeState state, EventKind kind, long number, @Nullable Object subject, @Nullable Object message) {
         switch (kind) {
-            case STARTED -> tell(state, new SimEvent.Started());
+            case STARTED -> deliver(state, new SimEvent.Started());
             case DATAGRAM -> {
                 metrics.datagramReceived(state.index, (int) number);
-                tell(state, new SimEvent.Datagram((int) (number >>> 32), required(message)));
+                deliver(state, new SimEvent.Datagram((int) (number >>> 32), required(message)));
             }
             case LINK_ARRIVAL -> links.arrived((SimLinkEnd) required(subject), required(message), (int) number);
             case LINK_CUT -> links.cutArrived((SimLinkEnd) required(subject));
             case LINK_DRAINED -> links.drained((SimLinkEnd) required(subject));
             case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) required(subject));
-            case COMMAND -> tell(state, new SimEvent.Command(required(message)));
+            case COMMAND -> deliver(state, new SimEvent.Command(required(message)));
             default -> throw new IllegalStateException(kind + " is not a process event");
         }
     }
 
-    private void tell(NodeState state, SimEvent event) {
+    private void deliver(NodeState state, SimEvent event) {
         eventCount++;
         checks.begin(timeline.nowNanos(), state.index, event);
         try {
@@ -233,20 +238,20 @@ final class Kernel {
     private void wake(NodeState state) {
         if (state.lastWakeNanos != timeline.nowNanos()) {
             state.lastWakeNanos = timeline.nowNanos();
-            state.wakesAtOnce = 0;
+            state.wakesAtInstant = 0;
         }
-        if (++state.wakesAtOnce > WAKES_AT_ONCE_MAX) {
+        if (++state.wakesAtInstant > WAKES_PER_INSTANT_MAX) {
             throw checks.violation(
                     state.index,
-                    "node " + state.index + " was woken " + WAKES_AT_ONCE_MAX
+                    "node " + state.index + " was woken " + WAKES_PER_INSTANT_MAX
                             + " times at the same instant and requested another wake-up",
                     null);
         }
-        tell(state, WAKE);
+        deliver(state, WAKE);
     }
 
     /** Reschedules the wake-up of a process whose state was changed outside an event. */
-    void wakeChanged(int node) {
+    void rescheduleWake(int node) {
         NodeState state = node(node);
         if (state != null && state.alive && !state.frozen) {
             scheduleWake(state);
@@ -262,10 +267,10 @@ final class Kernel {
         action.run();
     }
 
-    private void release(SimLinkEnd end) {
-        SimLinkEnd.Sized next = links.nextReleased(end);
+    private void releaseHeld(SimLinkEnd end) {
+        SimLinkEnd.SizedMessage next = links.nextReleased(end);
         while (next != null) {
-            handOver(end.node, EventKind.LINK_ARRIVAL, next.bytes(), end, next.message());
+            handleOrDefer(end.node, EventKind.LINK_ARRIVAL, next.bytes(), end, next.message());
             next = links.nextReleased(end);
         }
     }
@@ -283,7 +288,7 @@ final class Kernel {
         if (state == null || !state.alive || network.isBlocked((int) (number >>> 32), to)) {
             metrics.datagramUndeliverable();
         } else {
-            handOver(state, EventKind.DATAGRAM, number, null, message);
+            handleOrDefer(state, EventKind.DATAGRAM, number, null, message);
         }
     }
 
@@ -360,8 +365,8 @@ final class Kernel {
 
     private final class LinkHost implements Links.Host {
         @Override
-        public void tell(NodeState node, SimEvent event) {
-            Kernel.this.tell(node, event);
+        public void deliver(NodeState node, SimEvent event) {
+            Kernel.this.deliver(node, event);
         }
 
         @Override

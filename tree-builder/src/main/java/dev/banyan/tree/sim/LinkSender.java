@@ -1,6 +1,6 @@
 package dev.banyan.tree.sim;
 
-import dev.banyan.tree.sim.SimLinkEnd.Sized;
+import dev.banyan.tree.sim.SimLinkEnd.SizedMessage;
 import dev.banyan.tree.sim.SimLinkEnd.State;
 
 /** Moves messages from the send buffers of links to the network, within their windows and the rate limits. */
@@ -25,21 +25,21 @@ final class LinkSender {
 
     /** Appends a message to the link's send buffer. {@link #flush} sends it. */
     void write(SimLinkEnd end, Object message, int bytes) {
-        end.unsent.add(new Sized(message, bytes));
-        if (!end.touched) {
-            end.touched = true;
-            end.node.touched.add(end);
+        end.unsent.add(new SizedMessage(message, bytes));
+        if (!end.needsFlush) {
+            end.needsFlush = true;
+            end.node.endsToFlush.add(end);
         }
     }
 
     /** Starts sending on all links that the node's process has written to while handling its current event. */
     void flush(NodeState node) {
-        for (int i = 0; i < node.touched.size(); i++) {
-            SimLinkEnd end = node.touched.get(i);
-            end.touched = false;
+        for (int i = 0; i < node.endsToFlush.size(); i++) {
+            SimLinkEnd end = node.endsToFlush.get(i);
+            end.needsFlush = false;
             pump(end);
         }
-        node.touched.clear();
+        node.endsToFlush.clear();
     }
 
     void resume(SimLinkEnd end) {
@@ -52,7 +52,7 @@ final class LinkSender {
     void sentByUplink(SimLinkEnd end) {
         end.waitsForUplink = false;
         if (!end.unsent.isEmpty()) {
-            depart(end);
+            sendFirst(end);
             pump(end);
         }
     }
@@ -63,7 +63,7 @@ final class LinkSender {
      */
     private void pump(SimLinkEnd end) {
         while (!end.waitsForUplink && !end.stalled) {
-            Sized first = end.unsent.peek();
+            SizedMessage first = end.unsent.peek();
             if (first == null) {
                 return;
             }
@@ -72,7 +72,7 @@ final class LinkSender {
             if (!isFrame && inFlight > 0 && inFlight + first.bytes() > buffers.windowBytes()) {
                 end.stalled = true;
             } else if (isFrame || first.bytes() <= buffers.expressBytes() || uplinks.isUnlimited(end.node.index)) {
-                depart(end);
+                sendFirst(end);
             } else {
                 end.waitsForUplink = true;
                 uplinks.enqueue(end);
@@ -80,31 +80,31 @@ final class LinkSender {
         }
     }
 
-    private void depart(SimLinkEnd end) {
-        Sized first = end.unsent.remove();
+    private void sendFirst(SimLinkEnd end) {
+        SizedMessage first = end.unsent.remove();
         NodeState node = end.node;
         SimLinkEnd peer = end.peer();
         Object message = first.message();
         if (message instanceof LinkFrame frame) {
             countFrame(node.index, frame, first.bytes());
             if (end.state == State.LINGERING) {
-                end.end();
+                end.closeNow();
             }
         } else {
             metrics.linkSent(node.index, message, first.bytes());
             end.bufferedBytes -= first.bytes();
             node.bufferedBytes -= first.bytes();
             long lowWater = buffers.lowWaterBytes();
-            if (!end.drainScheduled && end.unconfirmedBytes > lowWater && end.bufferedBytes <= lowWater) {
+            if (!end.drainScheduled && end.estimatedUnsentBytes > lowWater && end.bufferedBytes <= lowWater) {
                 end.drainScheduled = true;
                 timeline.schedule(timeline.nowNanos(), EventKind.LINK_DRAINED, node.index, 0, end, null);
             }
         }
-        if (!peer.dead && peer.state != State.CLOSED) {
+        if (!peer.isCut && peer.state != State.CLOSED) {
             long now = timeline.nowNanos();
             long turn =
                     first.bytes() <= buffers.expressBytes() ? now : downlinks.enqueue(end.peerNode, first.bytes(), now);
-            sendOff(peer, turn, message, first.bytes());
+            scheduleArrival(peer, turn, message, first.bytes());
             if (turn - now > DOWNLINK_QUEUE_NANOS) {
                 end.stalled = true;
                 end.resumeScheduled = true;
@@ -122,7 +122,7 @@ final class LinkSender {
     }
 
     /** Schedules the arrival of a message at a link end, after all messages that are already in flight to that end. */
-    void sendOff(SimLinkEnd to, long departureNanos, Object message, int bytes) {
+    void scheduleArrival(SimLinkEnd to, long departureNanos, Object message, int bytes) {
         long arrival = network.linkArrival(departureNanos, to.peerNode, to.node.index);
         to.lastArrivalNanos = Math.max(to.lastArrivalNanos, arrival);
         if (!(message instanceof LinkFrame)) {

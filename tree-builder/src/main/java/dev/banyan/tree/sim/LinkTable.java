@@ -68,7 +68,7 @@ final class LinkTable {
     }
 
     /** Returns a new list of all link ends, sorted by ID. */
-    List<SimLinkEnd> byId() {
+    List<SimLinkEnd> sortedById() {
         List<SimLinkEnd> result = new ArrayList<>(size);
         for (SimLinkEnd end : ends) {
             if (end != null) {

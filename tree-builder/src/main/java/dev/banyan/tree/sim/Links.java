@@ -1,6 +1,6 @@
 package dev.banyan.tree.sim;
 
-import dev.banyan.tree.sim.SimLinkEnd.Sized;
+import dev.banyan.tree.sim.SimLinkEnd.SizedMessage;
 import dev.banyan.tree.sim.SimLinkEnd.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class Links {
     /** Callbacks into the {@link Kernel}, which runs the simulated processes. */
     interface Host {
         /** Delivers an event to the node's process immediately. */
-        void tell(NodeState node, SimEvent event);
+        void deliver(NodeState node, SimEvent event);
 
         /** Creates the exception for a process that has misused a link. */
         SimViolation misuse(NodeState node, String what);
@@ -93,16 +93,16 @@ final class Links {
                             + "; it must wait for LinkDrained");
         }
         end.bufferedBytes += bytes;
-        end.unconfirmedBytes += bytes;
+        end.estimatedUnsentBytes += bytes;
         node.bufferedBytes += bytes;
-        metrics.buffered(node.index, node.bufferedBytes);
+        metrics.updateBufferPeak(node.index, node.bufferedBytes);
         sender.write(end, effect.message(), bytes);
     }
 
     void close(NodeState node, SimEffect.CloseLink effect) {
         SimLinkEnd end = node.links.get(effect.link());
         if (end != null && end.isKnownToProcess()) {
-            closeHere(end, effect.reason());
+            closeGracefully(end, effect.reason());
         }
     }
 
@@ -113,7 +113,7 @@ final class Links {
      * target's process.
      */
     void dialArrived(SimLinkEnd dialler, @Nullable NodeState target, Object hello, int bytes) {
-        if (dialler.state != State.DIALLING || dialler.dead) {
+        if (dialler.state != State.DIALLING || dialler.isCut) {
             return;
         }
         int from = dialler.node.index;
@@ -129,18 +129,18 @@ final class Links {
             timeline.schedule(replyArrivalNanos, EventKind.LINK_ARRIVAL, from, 0, dialler, refused);
             return;
         }
-        SimLinkEnd end = new SimLinkEnd(target, from, target.nextAcceptedLink--, State.HALF_OPEN);
-        SimLinkEnd.join(dialler, end);
+        SimLinkEnd end = new SimLinkEnd(target, from, target.nextInboundLinkId--, State.HALF_OPEN);
+        SimLinkEnd.connect(dialler, end);
         target.links.add(end);
         metrics.linkSent(from, hello, bytes);
-        sender.sendOff(end, replyArrivalNanos, new LinkFrame.Hello(hello), bytes);
+        sender.scheduleArrival(end, replyArrivalNanos, new LinkFrame.Hello(hello), bytes);
     }
 
     void dialTimedOut(SimLinkEnd end) {
-        if (end.state == State.DIALLING && !end.dead) {
-            closeHere(end, "timeout");
+        if (end.state == State.DIALLING && !end.isCut) {
+            closeGracefully(end, "timeout");
             sender.flush(end.node);
-            host.tell(end.node, new SimEvent.LinkClosed(end.id, "timeout", false));
+            host.deliver(end.node, new SimEvent.LinkClosed(end.id, "timeout", false));
         }
     }
 
@@ -150,7 +150,7 @@ final class Links {
      * message is dropped.
      */
     boolean admitOrHold(SimLinkEnd end, Object message, int bytes) {
-        if (end.dead || end.state == State.CLOSED) {
+        if (end.isCut || end.state == State.CLOSED) {
             return false;
         }
         if (end.hasHeldMessages() || network.isBlocked(end.peerNode, end.node.index)) {
@@ -165,7 +165,7 @@ final class Links {
 
     /** Delivers a process's message, or a frame that opens, refuses or closes the link, to one end of a link. */
     void arrived(SimLinkEnd end, Object message, int bytes) {
-        if (end.dead || end.state == State.CLOSED) {
+        if (end.isCut || end.state == State.CLOSED) {
             return;
         }
         if (message instanceof LinkFrame frame) {
@@ -181,7 +181,7 @@ final class Links {
         }
         if (end.state == State.OPEN) {
             metrics.linkReceived(end.node.index, message, bytes);
-            host.tell(end.node, new SimEvent.LinkMessage(end.id, message));
+            host.deliver(end.node, new SimEvent.LinkMessage(end.id, message));
         }
     }
 
@@ -189,24 +189,24 @@ final class Links {
         NodeState node = end.node;
         if (frame instanceof LinkFrame.Fin fin) {
             boolean known = end.isKnownToProcess();
-            end.end();
+            end.closeNow();
             if (known) {
-                host.tell(node, new SimEvent.LinkClosed(end.id, fin.cause(), fin.processGone()));
+                host.deliver(node, new SimEvent.LinkClosed(end.id, fin.cause(), fin.processGone()));
             }
         } else if (frame instanceof LinkFrame.Hello hello && end.state == State.HALF_OPEN) {
             end.state = State.REQUESTED;
             metrics.linkReceived(node.index, hello.hello(), bytes);
-            host.tell(node, new SimEvent.LinkRequested(end.id, end.peerNode, hello.hello()));
+            host.deliver(node, new SimEvent.LinkRequested(end.id, end.peerNode, hello.hello()));
         } else if (frame instanceof LinkFrame.Welcome welcome && end.state == State.DIALLING) {
             end.state = State.OPEN;
             metrics.linkReceived(node.index, welcome.welcome(), bytes);
-            host.tell(node, new SimEvent.LinkOpened(end.id, welcome.welcome()));
+            host.deliver(node, new SimEvent.LinkOpened(end.id, welcome.welcome()));
         } else if (frame instanceof LinkFrame.Refusal refusal) {
             boolean waits = end.state == State.DIALLING;
-            end.end();
+            end.closeNow();
             if (waits) {
                 metrics.linkReceived(node.index, refusal.reason(), bytes);
-                host.tell(node, new SimEvent.LinkRefused(end.id, refusal.reason()));
+                host.deliver(node, new SimEvent.LinkRefused(end.id, refusal.reason()));
             }
         }
     }
@@ -214,8 +214,8 @@ final class Links {
     void drained(SimLinkEnd end) {
         end.drainScheduled = false;
         if (end.state == State.OPEN) {
-            end.unconfirmedBytes = end.bufferedBytes;
-            host.tell(end.node, new SimEvent.LinkDrained(end.id, end.bufferedBytes));
+            end.estimatedUnsentBytes = end.bufferedBytes;
+            host.deliver(end.node, new SimEvent.LinkDrained(end.id, end.bufferedBytes));
         }
     }
 
@@ -223,18 +223,18 @@ final class Links {
 
     /** Resets all links of a crashed process, as its operating system would. */
     void crash(NodeState node) {
-        for (SimLinkEnd end : node.links.byId()) {
+        for (SimLinkEnd end : node.links.sortedById()) {
             SimLinkEnd peer = end.peerOrNull();
-            end.end();
-            if (peer != null && !peer.dead && peer.state != State.CLOSED) {
-                sender.sendOff(peer, timeline.nowNanos(), new LinkFrame.Fin("process exited", true), 0);
+            end.closeNow();
+            if (peer != null && !peer.isCut && peer.state != State.CLOSED) {
+                sender.scheduleArrival(peer, timeline.nowNanos(), new LinkFrame.Fin("process exited", true), 0);
             }
         }
     }
 
     /** Closes both ends of all links between two nodes. Messages in flight are lost. */
     void cut(NodeState node, int other) {
-        for (SimLinkEnd end : node.links.byId()) {
+        for (SimLinkEnd end : node.links.sortedById()) {
             if (end.peerNode == other) {
                 SimLinkEnd peer = end.peerOrNull();
                 cutEnd(end);
@@ -246,20 +246,20 @@ final class Links {
     }
 
     private void cutEnd(SimLinkEnd end) {
-        end.dead = true;
+        end.isCut = true;
         end.inFlightBytes = 0;
         if (end.isKnownToProcess()) {
             end.dropUnsent();
             timeline.schedule(timeline.nowNanos(), EventKind.LINK_CUT, end.node.index, 0, end, null);
         } else {
-            end.end();
+            end.closeNow();
         }
     }
 
     void cutArrived(SimLinkEnd end) {
         if (end.isKnownToProcess()) {
-            end.end();
-            host.tell(end.node, new SimEvent.LinkClosed(end.id, "cut", false));
+            end.closeNow();
+            host.deliver(end.node, new SimEvent.LinkClosed(end.id, "cut", false));
         }
     }
 
@@ -279,19 +279,19 @@ final class Links {
 
     /** Removes and returns the next held message; null if there is none, or if the link is partitioned again. */
     @Nullable
-    Sized nextReleased(SimLinkEnd end) {
+    SizedMessage nextReleased(SimLinkEnd end) {
         if (network.isBlocked(end.peerNode, end.node.index)) {
             if (end.hasHeldMessages()) {
                 endsWithHeldMessages.add(end);
             }
             return null;
         }
-        return end.nextHeld();
+        return end.pollHeld();
     }
 
-    private void closeHere(SimLinkEnd end, String reason) {
+    private void closeGracefully(SimLinkEnd end, String reason) {
         if (end.peerOrNull() == null) {
-            end.end();
+            end.closeNow();
             return;
         }
         end.state = State.LINGERING;

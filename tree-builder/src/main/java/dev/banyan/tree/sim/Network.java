@@ -12,7 +12,7 @@ final class Network {
     private final SimMetrics metrics;
     private final long jitterNanos;
     private final long retransmitNanos;
-    private final PairClock datagramOrder = new PairClock();
+    private final DatagramOrder datagramOrder = new DatagramOrder();
     private final List<SimPartition> partitions = new ArrayList<>();
     private boolean partitionsSettled;
 
@@ -77,7 +77,7 @@ final class Network {
         if (jitterNanos == 0) {
             return arrival;
         }
-        return datagramOrder.push(nowNanos, from, to, arrival + jitter());
+        return datagramOrder.orderedArrival(nowNanos, from, to, arrival + jitter());
     }
 
     /** Returns the arrival time of a link message that is sent now. The caller must keep the link's order. */

@@ -21,20 +21,20 @@ final class NodeState {
     final ArrayDeque<Deferred> deferred = new ArrayDeque<>(0);
 
     final LinkTable links = new LinkTable();
-    long nextAcceptedLink = -1;
+    long nextInboundLinkId = -1;
     long bufferedBytes;
 
     /** The links that the process has written to while handling its current event. */
-    final List<SimLinkEnd> touched = new ArrayList<>(4);
+    final List<SimLinkEnd> endsToFlush = new ArrayList<>(4);
 
     /** The links that have a message waiting for the node's rate-limited uplink, in round-robin order. */
-    final ArrayDeque<SimLinkEnd> uplinkTurns = new ArrayDeque<>(4);
+    final ArrayDeque<SimLinkEnd> uplinkQueue = new ArrayDeque<>(4);
 
     @Nullable
     SimLinkEnd linkOnUplink;
 
     /** The number of wake-ups at the time {@link #lastWakeNanos}, for detecting livelock. */
-    int wakesAtOnce;
+    int wakesAtInstant;
 
     long lastWakeNanos = -1;
 

@@ -22,7 +22,7 @@ final class SimLinkEnd {
     }
 
     /** A message with its size in bytes, while it waits in the send buffer or for a partition to heal. */
-    record Sized(Object message, int bytes) {}
+    record SizedMessage(Object message, int bytes) {}
 
     final NodeState node;
     final int peerNode;
@@ -30,13 +30,13 @@ final class SimLinkEnd {
     State state;
     private @Nullable SimLinkEnd peer;
 
-    final ArrayDeque<Sized> unsent = new ArrayDeque<>(4);
+    final ArrayDeque<SizedMessage> unsent = new ArrayDeque<>(4);
     long bufferedBytes;
     /**
      * The unsent bytes as the process would estimate them: the buffer's size at the last {@link SimEvent.LinkDrained},
      * plus the bytes written since.
      */
-    long unconfirmedBytes;
+    long estimatedUnsentBytes;
 
     boolean drainScheduled;
     /** Whether the first unsent message is waiting for the node's rate-limited uplink, or is being sent over it. */
@@ -46,16 +46,16 @@ final class SimLinkEnd {
 
     boolean resumeScheduled;
     /** Whether the process has written to this end while handling its current event. */
-    boolean touched;
+    boolean needsFlush;
 
     /** The bytes that are in flight to this end, or have arrived but are not yet handled. */
     long inFlightBytes;
     /** The latest arrival time scheduled for this end. Later messages must not arrive before it. */
     long lastArrivalNanos;
     /** Whether {@link Simulation#cutLink} has cut the link. All further arrivals are dropped. */
-    boolean dead;
+    boolean isCut;
 
-    private @Nullable ArrayDeque<Sized> held;
+    private @Nullable ArrayDeque<SizedMessage> held;
 
     SimLinkEnd(NodeState node, int peerNode, long id, State state) {
         this.node = node;
@@ -64,7 +64,7 @@ final class SimLinkEnd {
         this.state = state;
     }
 
-    static void join(SimLinkEnd a, SimLinkEnd b) {
+    static void connect(SimLinkEnd a, SimLinkEnd b) {
         a.peer = b;
         b.peer = a;
     }
@@ -93,16 +93,16 @@ final class SimLinkEnd {
     }
 
     void hold(Object message, int bytes) {
-        ArrayDeque<Sized> queue = held;
+        ArrayDeque<SizedMessage> queue = held;
         if (queue == null) {
             queue = new ArrayDeque<>();
             held = queue;
         }
-        queue.add(new Sized(message, bytes));
+        queue.add(new SizedMessage(message, bytes));
     }
 
     @Nullable
-    Sized nextHeld() {
+    SizedMessage pollHeld() {
         return held == null ? null : held.poll();
     }
 
@@ -114,7 +114,7 @@ final class SimLinkEnd {
     }
 
     /** Closes this end from any state, and discards its unsent messages and those that a partition has held back. */
-    void end() {
+    void closeNow() {
         state = State.CLOSED;
         dropUnsent();
         held = null;

@@ -11,10 +11,10 @@ public final class SimMetrics {
     private final SimCategories categories;
     final SteadyTraffic steady;
 
-    /** Sent messages that bypass the simulated links; see {@link Simulation#carryFrom}. {@link #carriedTo} counts the received ones. */
-    final SteadyTraffic carriedFrom;
+    /** Sent messages that bypass the simulated links; see {@link Simulation#addSendRate}. {@link #bypassReceived} counts the received ones. */
+    final SteadyTraffic bypassSent;
 
-    final SteadyTraffic carriedTo;
+    final SteadyTraffic bypassReceived;
     /** Offsets into a node's row of {@link #counters}. A node's counters are adjacent, because most events update several of them. */
     private static final int DATAGRAMS_SENT = 0;
 
@@ -23,12 +23,12 @@ public final class SimMetrics {
     private static final int BUFFERED_BYTES_MAX = 3;
     private static final int UNCATEGORISED_COUNTERS = 4;
     /** Offsets into the counters of one category. The categories follow the counters above in a node's row. */
-    private static final int DATAGRAM_BYTES_OF = 0;
+    private static final int CATEGORY_DATAGRAM_BYTES = 0;
 
-    private static final int LINK_MESSAGES_SENT_OF = 1;
-    private static final int LINK_BYTES_SENT_OF = 2;
-    private static final int LINK_BYTES_RECEIVED_OF = 3;
-    private static final int COUNTERS_OF_CATEGORY = 4;
+    private static final int CATEGORY_LINK_MESSAGES = 1;
+    private static final int CATEGORY_LINK_BYTES_OUT = 2;
+    private static final int CATEGORY_LINK_BYTES_IN = 3;
+    private static final int COUNTERS_PER_CATEGORY = 4;
 
     private final int rowLength;
     private int nodeCapacity = 64;
@@ -40,10 +40,10 @@ public final class SimMetrics {
     SimMetrics(SimCategories categories, Timeline timeline) {
         this.categories = categories;
         this.steady = new SteadyTraffic(timeline, nodeCapacity);
-        this.carriedFrom = new SteadyTraffic(timeline, nodeCapacity);
-        this.carriedTo = new SteadyTraffic(timeline, nodeCapacity);
+        this.bypassSent = new SteadyTraffic(timeline, nodeCapacity);
+        this.bypassReceived = new SteadyTraffic(timeline, nodeCapacity);
         this.rowLength = UNCATEGORISED_COUNTERS
-                + COUNTERS_OF_CATEGORY * categories.names().size();
+                + COUNTERS_PER_CATEGORY * categories.names().size();
         this.counters = new long[nodeCapacity * rowLength];
     }
 
@@ -64,7 +64,7 @@ public final class SimMetrics {
 
     /** Bytes of the datagrams of one category the node sent, lost ones included. */
     public long datagramBytesSent(int node, int category) {
-        return at(node, counter(category, DATAGRAM_BYTES_OF));
+        return at(node, offsetOf(category, CATEGORY_DATAGRAM_BYTES));
     }
 
     /** Bytes of the datagrams the node received. */
@@ -74,23 +74,23 @@ public final class SimMetrics {
 
     /** Link messages of one category the node sent. */
     public long linkMessagesSent(int node, int category) {
-        return at(node, counter(category, LINK_MESSAGES_SENT_OF))
+        return at(node, offsetOf(category, CATEGORY_LINK_MESSAGES))
                 + steady.messages(node, category)
-                + carriedFrom.messages(node, category);
+                + bypassSent.messages(node, category);
     }
 
     /** Bytes of the link messages of one category the node sent. */
     public long linkBytesSent(int node, int category) {
-        return at(node, counter(category, LINK_BYTES_SENT_OF))
+        return at(node, offsetOf(category, CATEGORY_LINK_BYTES_OUT))
                 + steady.bytes(node, category)
-                + carriedFrom.bytes(node, category);
+                + bypassSent.bytes(node, category);
     }
 
     /** Bytes of the link messages of one category that were delivered to the node's process. */
     public long linkBytesReceived(int node, int category) {
-        return at(node, counter(category, LINK_BYTES_RECEIVED_OF))
+        return at(node, offsetOf(category, CATEGORY_LINK_BYTES_IN))
                 + steady.bytes(node, category)
-                + carriedTo.bytes(node, category);
+                + bypassReceived.bytes(node, category);
     }
 
     /** The peak total size of the node's send buffers, in bytes. */
@@ -119,16 +119,16 @@ public final class SimMetrics {
         }
         nodeCapacity = Math.max(node + 1, nodeCapacity * 2);
         counters = Arrays.copyOf(counters, nodeCapacity * rowLength);
-        steady.ensureNodes(nodeCapacity);
-        carriedFrom.ensureNodes(nodeCapacity);
-        carriedTo.ensureNodes(nodeCapacity);
+        steady.resize(nodeCapacity);
+        bypassSent.resize(nodeCapacity);
+        bypassReceived.resize(nodeCapacity);
     }
 
     void datagramSent(int node, Object message, int bytes) {
         int row = node * rowLength;
         counters[row + DATAGRAMS_SENT]++;
         counters[row + DATAGRAM_BYTES_SENT] += bytes;
-        counters[row + counter(category(message), DATAGRAM_BYTES_OF)] += bytes;
+        counters[row + offsetOf(category(message), CATEGORY_DATAGRAM_BYTES)] += bytes;
     }
 
     void datagramReceived(int node, int bytes) {
@@ -146,19 +146,19 @@ public final class SimMetrics {
     void linkSent(int node, Object message, int bytes) {
         int row = node * rowLength;
         int category = category(message);
-        counters[row + counter(category, LINK_MESSAGES_SENT_OF)]++;
-        counters[row + counter(category, LINK_BYTES_SENT_OF)] += bytes;
+        counters[row + offsetOf(category, CATEGORY_LINK_MESSAGES)]++;
+        counters[row + offsetOf(category, CATEGORY_LINK_BYTES_OUT)] += bytes;
     }
 
     void linkReceived(int node, Object message, int bytes) {
-        counters[node * rowLength + counter(category(message), LINK_BYTES_RECEIVED_OF)] += bytes;
+        counters[node * rowLength + offsetOf(category(message), CATEGORY_LINK_BYTES_IN)] += bytes;
     }
 
     void linkRetransmitted() {
         linkRetransmissions++;
     }
 
-    void buffered(int node, long bytes) {
+    void updateBufferPeak(int node, long bytes) {
         int at = node * rowLength + BUFFERED_BYTES_MAX;
         counters[at] = Math.max(counters[at], bytes);
     }
@@ -170,16 +170,16 @@ public final class SimMetrics {
     /** Stops counting all steady traffic from and to a node whose process has ended. */
     void endSteady(int node) {
         steady.end(node);
-        carriedFrom.end(node);
-        carriedTo.end(node);
+        bypassSent.end(node);
+        bypassReceived.end(node);
     }
 
-    private int counter(int category, int offsetInCategory) {
+    private int offsetOf(int category, int offsetInCategory) {
         int count = categories.names().size();
         if (category < 0 || category >= count) {
             throw new IllegalArgumentException("category must be between 0 and " + (count - 1) + ", was " + category);
         }
-        return UNCATEGORISED_COUNTERS + category * COUNTERS_OF_CATEGORY + offsetInCategory;
+        return UNCATEGORISED_COUNTERS + category * COUNTERS_PER_CATEGORY + offsetInCategory;
     }
 
     private long at(int node, int counter) {

@@ -30,5 +30,5 @@ public interface SimProcess {
      * may therefore skip work such as liveness checks, but must resume it after this call. It cannot return effects
      * here, but the simulator calls {@link #nextWakeNanos} afterwards.
      */
-    default void disturbed(long nowNanos) {}
+    default void beforeDisturbance(long nowNanos) {}
 }

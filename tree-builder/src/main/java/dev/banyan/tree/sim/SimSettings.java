@@ -44,10 +44,10 @@ public record SimSettings(
         }
         if (retransmitDelay.isNegative() || jitterMax.isNegative()) {
             throw new IllegalArgumentException("retransmitDelay and jitterMax must not be negative, were "
-                    + Durations.text(retransmitDelay) + " and " + Durations.text(jitterMax));
+                    + Durations.format(retransmitDelay) + " and " + Durations.format(jitterMax));
         }
         if (dialTimeout.isNegative() || dialTimeout.isZero()) {
-            throw new IllegalArgumentException("dialTimeout must be positive, was " + Durations.text(dialTimeout));
+            throw new IllegalArgumentException("dialTimeout must be positive, was " + Durations.format(dialTimeout));
         }
     }
 

@@ -24,20 +24,21 @@ public final class Simulation implements SimView {
     /** Creates a simulation at virtual time 0, with no nodes. */
     public Simulation(long seed, SimSettings settings, SimDelay delay, SimCategories categories) {
         this.seed = seed;
-        this.kernel = new Kernel(settings, delay, new SplittableRandom(seed), categories, new Checks(seed, this));
+        this.kernel =
+                new Kernel(settings, delay, new SplittableRandom(seed), categories, new InvariantChecker(seed, this));
     }
 
     // Setting up
 
     /** Adds an invariant that is checked after every event. */
-    public Simulation check(SimInvariant invariant) {
+    public Simulation addInvariant(SimInvariant invariant) {
         kernel.checks.add(invariant);
         return this;
     }
 
     /** Sets the command or property that reproduces this run. Every {@link SimViolation} includes it. */
-    public Simulation rerunBy(String command) {
-        kernel.checks.rerunBy(command);
+    public Simulation setRerunCommand(String command) {
+        kernel.checks.setRerunCommand(command);
         return this;
     }
 
@@ -47,7 +48,7 @@ public final class Simulation implements SimView {
      */
     public void limitUplink(int node, long bitsPerSecond) {
         if (bitsPerSecond > 0) {
-            kernel.disturb();
+            kernel.announceDisturbance();
         }
         kernel.uplinks.limit(node, bitsPerSecond);
     }
@@ -56,7 +57,7 @@ public final class Simulation implements SimView {
      * Limits the total send and receive rates of a node's links, in bits per second; both must be positive. Small
      * messages bypass the limits ({@link SimSettings.LinkBuffers#expressBytes}). The limits survive restarts.
      */
-    public void limitAccess(int node, long upBitsPerSecond, long downBitsPerSecond) {
+    public void limitBandwidth(int node, long upBitsPerSecond, long downBitsPerSecond) {
         limitUplink(node, upBitsPerSecond);
         kernel.sender.downlinks.limit(node, downBitsPerSecond);
     }
@@ -130,7 +131,7 @@ public final class Simulation implements SimView {
     public SimPartition partition(Collection<Integer> left, Collection<Integer> right) {
         requireOutsideProcess();
         SimPartition partition = new SimPartition(left, right);
-        kernel.disturb();
+        kernel.announceDisturbance();
         kernel.network.add(partition);
         return partition;
     }
@@ -176,20 +177,20 @@ public final class Simulation implements SimView {
      * multiply the rate by the elapsed time. All calls for a node must describe the same kind of message. A crash
      * resets the node's rate to zero.
      *
-     * @param perSecondMore the change in messages per second; negative to reduce the rate
+     * @param rateChange the change in messages per second; negative to reduce the rate
      */
-    public void carryFrom(int node, Object message, int bytes, double perSecondMore) {
-        kernel.metrics.carriedFrom.change(node, kernel.metrics.category(message), bytes, perSecondMore);
+    public void addSendRate(int node, Object message, int bytes, double rateChange) {
+        kernel.metrics.bypassSent.changeRate(node, kernel.metrics.category(message), bytes, rateChange);
     }
 
-    /** Like {@link #carryFrom}, but for the node that receives the messages. */
-    public void carryTo(int node, Object message, int bytes, double perSecondMore) {
-        kernel.metrics.carriedTo.change(node, kernel.metrics.category(message), bytes, perSecondMore);
+    /** Like {@link #addSendRate}, but for the node that receives the messages. */
+    public void addReceiveRate(int node, Object message, int bytes, double rateChange) {
+        kernel.metrics.bypassReceived.changeRate(node, kernel.metrics.category(message), bytes, rateChange);
     }
 
     /** Reads {@link SimProcess#nextWakeNanos} again, after the scenario has changed a process outside an event. */
-    public void wakeChanged(int node) {
-        kernel.wakeChanged(node);
+    public void rescheduleWake(int node) {
+        kernel.rescheduleWake(node);
     }
 
     /** Schedules a command for the node's process at the current time. It is dropped if the node is not running. */
@@ -258,7 +259,7 @@ public final class Simulation implements SimView {
     /**
      * Whether the network is calm, which means that every link message takes exactly the one-way delay. This
      * requires that no node is frozen, every partition is {@linkplain #settlePartitions settled}, no uplink is limited,
-     * and links have no jitter or loss. A process may then skip its liveness checks until {@link SimProcess#disturbed}
+     * and links have no jitter or loss. A process may then skip its liveness checks until {@link SimProcess#beforeDisturbance}
      * is called, because crashes and cut links are always reported to the peers.
      */
     public boolean isCalm() {
@@ -320,7 +321,7 @@ public final class Simulation implements SimView {
     /** Adds a fault to the trace and checks the invariants, which the fault may have broken. */
     private void recordFault(int node, String fault, int code) {
         kernel.checks.begin(fault);
-        kernel.checks.trace(nowNanos(), node, TraceHash.FAULT_CODE + code);
+        kernel.checks.addToTrace(nowNanos(), node, TraceHash.FAULT_CODE_BASE + code);
         kernel.checks.check(node);
     }
 

@@ -29,7 +29,7 @@ final class SteadyTraffic {
         pastBytes = new double[nodes];
     }
 
-    void ensureNodes(int nodes) {
+    void resize(int nodes) {
         categories = Arrays.copyOf(categories, nodes);
         bytesEach = Arrays.copyOf(bytesEach, nodes);
         perSecond = Arrays.copyOf(perSecond, nodes);
@@ -46,9 +46,9 @@ final class SteadyTraffic {
         perSecond[node] = flow.perSecond();
     }
 
-    /** Adds {@code perSecondMore}, which may be negative, to the flow's rate, and replaces its category and message size. */
-    void change(int node, int category, int bytes, double perSecondMore) {
-        double rate = perSecond[node] + perSecondMore;
+    /** Adds {@code rateChange}, which may be negative, to the flow's rate, and replaces its category and message size. */
+    void changeRate(int node, int category, int bytes, double rateChange) {
+        double rate = perSecond[node] + rateChange;
         end(node);
         categories[node] = category;
         bytesEach[node] = bytes;

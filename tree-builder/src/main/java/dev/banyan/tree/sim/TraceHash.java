@@ -3,7 +3,7 @@ package dev.banyan.tree.sim;
 /** The hash function and the event codes of {@link Simulation#traceHash}. */
 final class TraceHash {
     /** The offset that is added to the code of an injected fault, so that it differs from all event codes. */
-    static final int FAULT_CODE = 100;
+    static final int FAULT_CODE_BASE = 100;
 
     /** Maps each kind of event to its code. */
     static final SimEvent.Visitor<Integer> CODES = new SimEvent.Visitor<>() {

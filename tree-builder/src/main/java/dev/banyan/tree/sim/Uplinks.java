@@ -37,7 +37,7 @@ final class Uplinks {
 
     /** Queues the link's first unsent message for the uplink. */
     void enqueue(SimLinkEnd end) {
-        end.node.uplinkTurns.add(end);
+        end.node.uplinkQueue.add(end);
         if (end.node.linkOnUplink == null) {
             serveNext(end.node);
         }
@@ -45,11 +45,11 @@ final class Uplinks {
 
     void serveNext(NodeState node) {
         node.linkOnUplink = null;
-        SimLinkEnd next = node.uplinkTurns.poll();
+        SimLinkEnd next = node.uplinkQueue.poll();
         // Skip links that were closed while they waited, because they have nothing to send.
         while (next != null && next.unsent.isEmpty()) {
             next.waitsForUplink = false;
-            next = node.uplinkTurns.poll();
+            next = node.uplinkQueue.poll();
         }
         if (next != null) {
             node.linkOnUplink = next;

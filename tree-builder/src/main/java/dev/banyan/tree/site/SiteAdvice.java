@@ -25,13 +25,13 @@ public final class SiteAdvice {
     private static final class PossibleParent {
         final NodeId node;
         final int depth;
-        final int number;
+        final int visitOrder;
         int freeSlots;
 
-        PossibleParent(NodeId node, int depth, int number, int freeSlots) {
+        PossibleParent(NodeId node, int depth, int visitOrder, int freeSlots) {
             this.node = node;
             this.depth = depth;
-            this.number = number;
+            this.visitOrder = visitOrder;
             this.freeSlots = freeSlots;
         }
     }
@@ -41,9 +41,9 @@ public final class SiteAdvice {
         final List<PossibleParent> parents = new ArrayList<>();
         final PriorityQueue<PossibleParent> open =
                 new PriorityQueue<>(Comparator.<PossibleParent>comparingInt(parent -> parent.depth)
-                        .thenComparingInt(parent -> parent.number));
+                        .thenComparingInt(parent -> parent.visitOrder));
 
-        int turn;
+        int rotationIndex;
 
         /**
          * Takes a free slot of the parent that is nearest to the root. If all parents are full, they are chosen in
@@ -59,7 +59,7 @@ public final class SiteAdvice {
         }
 
         PossibleParent nextInRotation() {
-            return parents.get(turn++ % parents.size());
+            return parents.get(rotationIndex++ % parents.size());
         }
     }
 
@@ -67,8 +67,8 @@ public final class SiteAdvice {
 
     private final MemberTree tree;
     private final Map<String, Scope> scopes = new LinkedHashMap<>();
-    private final ArrayDeque<Visit> tops = new ArrayDeque<>();
-    private final List<Visit> outbound = new ArrayList<>();
+    private final ArrayDeque<Visit> pendingTops = new ArrayDeque<>();
+    private final List<Visit> outboundLeaves = new ArrayList<>();
     private final List<SiteMessage.Advise> moves = new ArrayList<>();
     private int parentCount;
 
@@ -83,15 +83,15 @@ public final class SiteAdvice {
 
     private List<SiteMessage.Advise> find() {
         visitPart(tree.root(), 0);
-        while (!tops.isEmpty() && moves.size() < MOVES_MAX) {
-            Visit top = tops.remove();
+        while (!pendingTops.isEmpty() && moves.size() < MOVES_MAX) {
+            Visit top = pendingTops.remove();
             Optional<PossibleParent> parent = nearerScope(top).map(Scope::takeSlot);
             parent.ifPresent(found -> advise(top, found));
             visitPart(top.member(), parent.map(found -> found.depth + 1).orElse(top.depth()));
         }
         // Members that accept no connections use separate slots, so a full parent is suitable too.
-        for (int i = 0; i < outbound.size() && moves.size() < MOVES_MAX; i++) {
-            Visit leaf = outbound.get(i);
+        for (int i = 0; i < outboundLeaves.size() && moves.size() < MOVES_MAX; i++) {
+            Visit leaf = outboundLeaves.get(i);
             nearerScope(leaf).ifPresent(scope -> advise(leaf, scope.nextInRotation()));
         }
         return moves;
@@ -121,7 +121,7 @@ public final class SiteAdvice {
                 // A version without sites neither follows nor forwards advice, so its subtree is skipped.
                 if (child.site().isPresent()) {
                     boolean inside = site.distanceTo(child.siteOrNone()) == 0;
-                    (inside ? open : child.id().isDialable() ? tops : outbound)
+                    (inside ? open : child.id().isDialable() ? pendingTops : outboundLeaves)
                             .add(new Visit(child, site, at.depth() + 1));
                 }
             }

@@ -32,9 +32,9 @@ public final class SiteInference {
     public static final long INSIDE_NANOS_MIN = 500_000;
 
     /** Round-trip times between sites must be at least this many times those inside a site. */
-    private static final int RATIO = 10;
+    private static final int ADOPT_RATIO = 10;
 
-    /** Replaces {@link #RATIO} while inferred sites are in use. The lower ratio provides hysteresis. */
+    /** Replaces {@link #ADOPT_RATIO} while inferred sites are in use. The lower ratio provides hysteresis. */
     private static final int KEEP_RATIO = 4;
 
     /**
@@ -86,7 +86,7 @@ public final class SiteInference {
     private final Map<NodeId, Map<NodeId, Long>> times = new LinkedHashMap<>();
 
     private final List<NodeId> landmarks = new ArrayList<>();
-    private Set<Site> proposed = new TreeSet<>();
+    private Set<Site> lastProposal = new TreeSet<>();
     private int agreeingRounds;
     private long nearNanos = BETWEEN_NANOS_MIN;
 
@@ -101,12 +101,12 @@ public final class SiteInference {
     }
 
     /** Returns the messages that withdraw all inferred sites. */
-    public static List<SiteMessage> withdraw(MemberTree tree) {
+    public static List<SiteMessage> withdrawalMessages(MemberTree tree) {
         return assignments(tree.members(), new LinkedHashMap<>());
     }
 
     /** Evaluates the measurements so far. */
-    public Round round(MemberTree tree, SiteMessage.Links links) {
+    public Round runRound(MemberTree tree, SiteMessage.Links links) {
         List<Member> members = tree.members();
         Map<NodeId, NodeId> tops = topsOfParts(tree, members, new LinkedHashSet<>(links.distant()));
         Set<NodeId> measuring = new LinkedHashSet<>(tops.values());
@@ -115,8 +115,8 @@ public final class SiteInference {
                 members.size() <= FLAT_MEMBERS_MAX && shortLinks > 0 && links.betweenNanos() >= CLEAR_GAP_NANOS;
         boolean fewShortLinks = !flatWithGap && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
         boolean inUse = members.stream().anyMatch(member -> member.siteOrNone().inferred());
-        long separationNanos =
-                Math.max((inUse ? KEEP_RATIO : RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);
+        long separationNanos = Math.max(
+                (inUse ? KEEP_RATIO : ADOPT_RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);
         if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < separationNanos) {
             return propose(members, new LinkedHashMap<>(), List.of());
         }
@@ -217,7 +217,7 @@ public final class SiteInference {
         if (clusters.values().stream().filter(cluster -> cluster.size() > 1).count() >= 2) {
             Set<Site> taken = new TreeSet<>();
             clusters.values().forEach(cluster -> {
-                Site site = name(cluster, taken);
+                Site site = chooseSite(cluster, taken);
                 taken.add(site);
                 cluster.forEach(member -> sites.put(member.id(), site));
             });
@@ -229,7 +229,7 @@ public final class SiteInference {
      * Names the site of a set of members. If they already have inferred sites, the most common of those that is not in
      * {@code taken} is kept, so that names survive a change of the root.
      */
-    private static Site name(List<Member> cluster, Set<Site> taken) {
+    private static Site chooseSite(List<Member> cluster, Set<Site> taken) {
         Map<Site, Integer> counts = new TreeMap<>();
         cluster.stream()
                 .map(Member::siteOrNone)
@@ -239,18 +239,18 @@ public final class SiteInference {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .or(() -> cluster.stream()
-                        .map(member -> Site.around(member.id().name()))
+                        .map(member -> Site.inferredNear(member.id().name()))
                         .filter(site -> !taken.contains(site))
                         .min(Comparator.naturalOrder()))
-                .orElseGet(() -> Site.around(Integer.toString(taken.size())));
+                .orElseGet(() -> Site.inferredNear(Integer.toString(taken.size())));
     }
 
     private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measurements) {
         Set<Site> inUse = new TreeSet<>();
         members.stream().map(Member::siteOrNone).filter(Site::inferred).forEach(inUse::add);
         Set<Site> wanted = new TreeSet<>(sites.values());
-        agreeingRounds = wanted.equals(proposed) ? agreeingRounds + 1 : 1;
-        proposed = wanted;
+        agreeingRounds = wanted.equals(lastProposal) ? agreeingRounds + 1 : 1;
+        lastProposal = wanted;
         // Load inflates round-trip times and can hide the sites. If landmarks were probed, a result without sites must
         // therefore be confirmed by further rounds, even if no sites are in use.
         boolean unchanged = wanted.equals(inUse) && (!wanted.isEmpty() || measurements.isEmpty());

@@ -94,17 +94,17 @@ record Line(int number, List<String> cells) {
     }
 
     /** Returns the line truncated before the given column. */
-    Line upTo(int column) {
+    Line truncated(int column) {
         return column < cells.size() ? new Line(number, cells.subList(0, column)) : this;
     }
 
     /** Whether a non-empty cell at or after column {@code from} matches the predicate. */
-    boolean has(int from, Predicate<String> what) {
+    boolean anyCell(int from, Predicate<String> what) {
         return cells.stream().skip(from).filter(cell -> !cell.isEmpty()).anyMatch(what);
     }
 
     /** Describes a cell's location for an error message. */
-    String at(int column) {
+    String location(int column) {
         return "line " + number + ", column " + (column + 1);
     }
 }

@@ -29,12 +29,12 @@ public final class MatrixFile {
 
     private final String source;
     private final List<Line> lines;
-    private final Millis millis;
+    private final MillisFormat millis;
 
     /** @param remarksMayBeEmpty whether a trailing column of text that has empty cells also counts as remarks, and is ignored */
     private MatrixFile(String source, List<Line> lines, boolean remarksMayBeEmpty) {
         this.source = source;
-        this.millis = Millis.of(source, lines);
+        this.millis = MillisFormat.of(source, lines);
         this.lines = withoutRemarks(lines, remarksMayBeEmpty);
     }
 
@@ -44,14 +44,14 @@ public final class MatrixFile {
      */
     private List<Line> withoutRemarks(List<Line> all, boolean mayBeEmpty) {
         int width = all.stream().mapToInt(Line::filledWidth).max().orElse(0);
-        while (width > 2 && all.size() > 2 && holdsTexts(all.subList(1, all.size()), width - 1, mayBeEmpty)) {
+        while (width > 2 && all.size() > 2 && isRemarkColumn(all.subList(1, all.size()), width - 1, mayBeEmpty)) {
             width--;
         }
         int end = width;
-        return all.stream().map(line -> line.upTo(end)).toList();
+        return all.stream().map(line -> line.truncated(end)).toList();
     }
 
-    private boolean holdsTexts(List<Line> below, int column, boolean mayBeEmpty) {
+    private boolean isRemarkColumn(List<Line> below, int column, boolean mayBeEmpty) {
         List<String> cells = below.stream()
                 .map(line -> line.cell(column))
                 .filter(cell -> !(mayBeEmpty && cell.isEmpty()))
@@ -115,7 +115,7 @@ public final class MatrixFile {
         Line first = lines.get(0);
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
         int height = (int) lines.stream().filter(line -> line.filledCount() > 0).count();
-        boolean hasHeaderText = first.has(1, cell -> !millis.isValue(cell));
+        boolean hasHeaderText = first.anyCell(1, cell -> !millis.isValue(cell));
         boolean hasCornerCell = !hasHeaderText && height == width && !millis.isNumber(first.cell(0));
         boolean hasHeader = hasHeaderText || hasCornerCell || height > width;
         if (!hasHeader && height == width) {
@@ -127,18 +127,18 @@ public final class MatrixFile {
                 values.stream().filter(line -> !millis.isValue(line.cell(0))).count();
         if (hasHeader && !hasCornerCell && labelledRows * 2 <= values.size()) {
             List<String> names = first.cells(0, first.filledWidth());
-            requireNames(names, first::at);
-            return matrix(names, inOrder(names, values), 0);
+            requireNames(names, first::location);
+            return matrix(names, rowsByPosition(names, values), 0);
         }
         List<Line> rows = values.stream().filter(line -> line.filledCount() > 0).toList();
         List<String> rowNames = rows.stream().map(line -> line.cell(0)).toList();
-        requireNames(rowNames, row -> rows.get(row).at(0));
+        requireNames(rowNames, row -> rows.get(row).location(0));
         if (!hasHeader) {
             return matrix(rowNames, rows, 1);
         }
         int from = first.filledWidth() == width ? 1 : 0; // some programs omit the top left cell
         List<String> columnNames = first.cells(from, first.filledWidth());
-        requireNames(columnNames, column -> first.at(from + column));
+        requireNames(columnNames, column -> first.location(from + column));
         return matrix(columnNames, byName(columnNames, rowNames, rows), 1);
     }
 
@@ -164,7 +164,7 @@ public final class MatrixFile {
      * Returns one line of values per name, assuming that lines and columns have the same order. Drops blank lines if
      * there are too many lines.
      */
-    private List<Line> inOrder(List<String> names, List<Line> values) {
+    private List<Line> rowsByPosition(List<String> names, List<Line> values) {
         List<Line> rows = new ArrayList<>(values);
         while (rows.size() > names.size() && isBlank(rows.get(rows.size() - 1))) {
             rows.remove(rows.size() - 1);
@@ -174,7 +174,7 @@ public final class MatrixFile {
         }
         if (rows.size() > names.size()) {
             Line odd = rows.stream()
-                    .filter(line -> !line.has(0, millis::isNumber))
+                    .filter(line -> !line.anyCell(0, millis::isNumber))
                     .findFirst()
                     .orElse(rows.get(names.size()));
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
@@ -190,7 +190,7 @@ public final class MatrixFile {
     }
 
     private boolean isBlank(Line line) {
-        return !line.has(0, cell -> !millis.isMissing(cell));
+        return !line.anyCell(0, cell -> !millis.isMissing(cell));
     }
 
     /**
@@ -201,7 +201,7 @@ public final class MatrixFile {
         int misorderedRows = 0;
         for (int row = 0; row < rows.size(); row++) {
             Line line = rows.get(row);
-            if (isPositive(line.cell(row)) && line.has(0, cell -> millis.isNumber(cell) && !isPositive(cell))) {
+            if (isPositive(line.cell(row)) && line.anyCell(0, cell -> millis.isNumber(cell) && !isPositive(cell))) {
                 misorderedRows++;
             }
         }
@@ -220,7 +220,7 @@ public final class MatrixFile {
         Map<String, Line> byName = new TreeMap<>();
         for (int row = 0; row < rows.size(); row++) {
             if (!known.contains(rowNames.get(row))) {
-                throw new IllegalArgumentException(source + ", " + rows.get(row).at(0) + ": the name '"
+                throw new IllegalArgumentException(source + ", " + rows.get(row).location(0) + ": the name '"
                         + rowNames.get(row) + "' is not in the header line");
             }
             byName.put(rowNames.get(row), rows.get(row));
@@ -259,8 +259,8 @@ public final class MatrixFile {
                     continue;
                 }
                 if (!millis.isNumber(cell)) {
-                    throw new IllegalArgumentException(source + ", " + line.at(from + column) + " (" + names.get(row)
-                            + " to " + names.get(column) + "): " + millis.refusal(cell));
+                    throw new IllegalArgumentException(source + ", " + line.location(from + column) + " ("
+                            + names.get(row) + " to " + names.get(column) + "): " + millis.errorMessage(cell));
                 }
                 oneWay[row * size + column] = millis.nanos(cell);
             }

@@ -60,14 +60,14 @@ class TreeBuilderTest {
 
     private final class Listener implements BuilderListener {
         @Override
-        public void candidates(List<Candidate> nearestFirst) {}
+        public void candidatesChanged(List<Candidate> nearestFirst) {}
 
         @Override
-        public void mail(NodeId from, TreeMessage message) {
+        public void mailReceived(NodeId from, TreeMessage message) {
             senders.add(from);
         }
 
         @Override
-        public void happened(TreeEvent event) {}
+        public void eventOccurred(TreeEvent event) {}
     }
 }

@@ -16,14 +16,14 @@ class CandidateTableTest {
 
     private void hear(String name, int peers) {
         for (int i = 0; i < peers; i++) {
-            table.heard(id(name + i), Stand.position("old", 20 * MILLI, 1));
+            table.recordPosition(id(name + i), Stand.position("old", 20 * MILLI, 1));
         }
     }
 
     @Test
     void whatTheSearchAtHandHasMeasuredOutlastsAnyNumberOfHints() {
         table.searchBegins();
-        table.answered(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
+        table.recordResponse(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
         hear("hint", 3 * AttachSettings.CANDIDATE_LIMIT);
         assertThat(table.isMeasured(id("p"))).isTrue();
     }
@@ -31,7 +31,7 @@ class CandidateTableTest {
     @Test
     void whatAnEarlierSearchMeasuredGoesWhenItWasNotHeardOfForLongest() {
         table.searchBegins();
-        table.answered(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
+        table.recordResponse(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
         table.searchBegins();
         hear("hint", 3 * AttachSettings.CANDIDATE_LIMIT);
         assertThat(table.isMeasured(id("p"))).isFalse();
@@ -41,7 +41,7 @@ class CandidateTableTest {
     void isBoundedEvenWhenOneSearchMeasuresMoreThanFit() {
         table.searchBegins();
         for (int i = 0; i < 3 * AttachSettings.CANDIDATE_LIMIT; i++) {
-            table.answered(id("p" + i), 10 * MILLI, Stand.position("old", 0, 1));
+            table.recordResponse(id("p" + i), 10 * MILLI, Stand.position("old", 0, 1));
         }
         assertThat(table.nodes()).hasSizeLessThanOrEqualTo(AttachSettings.CANDIDATE_LIMIT * 4 / 3);
     }

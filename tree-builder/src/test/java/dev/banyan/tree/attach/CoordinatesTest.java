@@ -32,7 +32,7 @@ class CoordinatesTest {
 
         assertThat(stand.attachment.coordinate().rttNanos(there)).isGreaterThan(before.rttNanos(there));
         assertThat(stand.attachment.coordinateErrorP50()).hasValueCloseTo(0.987, offset(0.01));
-        assertThat(stand.attachment.refusedCoordinates()).isZero();
+        assertThat(stand.attachment.implausibleSampleCount()).isZero();
     }
 
     @Test
@@ -46,7 +46,7 @@ class CoordinatesTest {
         stand.pass(stand.settings.probeTimeout().toMillis());
 
         assertThat(stand.attachment.coordinate()).isEqualTo(before);
-        assertThat(stand.attachment.refusedCoordinates()).isEqualTo(1);
+        assertThat(stand.attachment.implausibleSampleCount()).isEqualTo(1);
         assertThat(stand.requestTo("p").rttNanos()).isEqualTo(20 * Stand.MILLI);
     }
 

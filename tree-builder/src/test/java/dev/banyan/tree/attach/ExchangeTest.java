@@ -38,7 +38,7 @@ class ExchangeTest {
     /** This node is 100 ms below a parent that is 100 ms from the root, at that place. */
     private void followParentAt(Coordinate coordinate) {
         Position position = Stand.full("old", 100 * MILLI);
-        place.follow(
+        place.setParent(
                 id("p"),
                 "",
                 200 * MILLI,
@@ -48,10 +48,10 @@ class ExchangeTest {
     /** The full parent "g" is 20 ms from the root and 10 ms from this node; its child is 30 ms from it, at that place. */
     private long changeWith(Coordinate child, int childSubtree) {
         Position full = Stand.full("old", 20 * MILLI);
-        table.answered(id("g"), 20 * MILLI, full);
+        table.recordResponse(id("g"), 20 * MILLI, full);
         ChildHint hint = new ChildHint(CHILD, 60 * MILLI, 2, 0, childSubtree, child, Optional.empty());
-        Takeover.Searcher searcher = new Takeover.Searcher(Urgency.MOVE, Long.MAX_VALUE, 5, 0, place);
-        return exchange.withOtherChild(searcher, table.get(id("g")), full, hint);
+        Displacement.Searcher searcher = new Displacement.Searcher(Urgency.MOVE, Long.MAX_VALUE, 5, 0, place);
+        return exchange.swapCostNanos(searcher, table.get(id("g")), full, hint);
     }
 
     private static Coordinate at(double seconds, double error) {

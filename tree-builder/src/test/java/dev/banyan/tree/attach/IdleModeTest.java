@@ -78,7 +78,7 @@ class IdleModeTest {
         stand.beacon("p");
         stand.pass(1_200);
 
-        assertThat(stand.attachment.missesBeacon()).isTrue();
+        assertThat(stand.attachment.hasLostHeartbeat()).isTrue();
     }
 
     @Test
@@ -87,10 +87,10 @@ class IdleModeTest {
         stand.receive("p", IDLE);
 
         stand.pass(4_000);
-        assertThat(stand.attachment.missesBeacon()).isFalse();
+        assertThat(stand.attachment.hasLostHeartbeat()).isFalse();
         stand.pass(200);
 
-        assertThat(stand.attachment.missesBeacon()).isTrue();
+        assertThat(stand.attachment.hasLostHeartbeat()).isTrue();
     }
 
     @Test
@@ -99,11 +99,11 @@ class IdleModeTest {
 
         stand.now += 5_000 * MILLI;
         stand.tell(new Input.Tick());
-        assertThat(stand.attachment.missesBeacon()).isFalse();
+        assertThat(stand.attachment.hasLostHeartbeat()).isFalse();
         stand.now += 5_000 * MILLI;
         stand.tell(new Input.Tick());
 
-        assertThat(stand.attachment.missesBeacon()).isTrue();
+        assertThat(stand.attachment.hasLostHeartbeat()).isTrue();
     }
 
     @Test

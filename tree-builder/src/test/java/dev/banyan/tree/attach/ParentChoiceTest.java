@@ -26,7 +26,7 @@ class ParentChoiceTest {
     private final Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, margin, vivaldi);
     private final ParentChoice choice = new ParentChoice(
-            context, table, cost, new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi)));
+            context, table, cost, new Displacement(context, table, margin, cost, new Exchange(margin, cost, vivaldi)));
 
     private Optional<Choice> best(List<NodeId> answered, Map<NodeId, List<ChildHint>> redirects) {
         return choice.best(JOIN, answered, node -> true, redirects, Set.of(), 1, 4, new Place(context));
@@ -34,8 +34,8 @@ class ParentChoiceTest {
 
     @Test
     void aPeerWhoseWayIsUnknownDoesNotSeemTheNearest() {
-        table.heard(id("heardOf"), Stand.position("old", 20 * MILLI, 2));
-        table.answered(id("probed"), 10 * MILLI, Stand.position("old", 20 * MILLI, 2));
+        table.recordPosition(id("heardOf"), Stand.position("old", 20 * MILLI, 2));
+        table.recordResponse(id("probed"), 10 * MILLI, Stand.position("old", 20 * MILLI, 2));
         assertThat(best(List.of(id("heardOf"), id("probed")), Map.of())).contains(new Choice(id("probed")));
     }
 
@@ -43,10 +43,10 @@ class ParentChoiceTest {
     void aPlaceBelowAPeerIsTakenOnlyWhenTheWayToItIsKnown() {
         NodeId full = id("full");
         Map<NodeId, List<ChildHint>> redirects = Map.of(full, List.of(Stand.hint("leaf", 10 * MILLI, 0, 0)));
-        table.answered(id("leaf"), 10 * MILLI, Stand.full("old", 25 * MILLI));
-        table.heard(full, Stand.full("old", 20 * MILLI));
+        table.recordResponse(id("leaf"), 10 * MILLI, Stand.full("old", 25 * MILLI));
+        table.recordPosition(full, Stand.full("old", 20 * MILLI));
         assertThat(best(List.of(full), redirects)).isEmpty();
-        table.answered(full, 10 * MILLI, Stand.full("old", 20 * MILLI));
+        table.recordResponse(full, 10 * MILLI, Stand.full("old", 20 * MILLI));
         assertThat(best(List.of(full), redirects).flatMap(Choice::displaces)).contains(id("leaf"));
     }
 }

@@ -15,8 +15,8 @@ class PlaceChangesTest {
 
     private List<TreeEvent> told() {
         return stand.effects.stream()
-                .filter(Effect.Tell.class::isInstance)
-                .map(effect -> ((Effect.Tell) effect).event())
+                .filter(Effect.Emit.class::isInstance)
+                .map(effect -> ((Effect.Emit) effect).event())
                 .toList();
     }
 
@@ -61,7 +61,7 @@ class PlaceChangesTest {
         stand.effects.clear();
 
         stand.tell(new Input.LinkClosed(id("x"), "refused", false));
-        stand.passUnderBeacon(Reports.REPORT_INTERVAL.toMillis() + 100, "p");
+        stand.passUnderBeacon(SubtreeReports.REPORT_INTERVAL.toMillis() + 100, "p");
 
         assertThat(stand.last(AttachMessage.Report.class, "p").orElseThrow().memberRecords())
                 .singleElement()
@@ -83,7 +83,7 @@ class PlaceChangesTest {
         root.tell(new Input.LinkClosed(id("c"), "gone", true));
 
         assertThat(root.effects)
-                .contains(new Effect.Tell(
+                .contains(new Effect.Emit(
                         new TreeEvent.MemberDetached(id("c"), TreeEvent.Departure.GONE, "process exited")));
     }
 

@@ -17,21 +17,21 @@ class PlaceTest {
     private final long timeout = settings.beaconTimeout().toMillis();
 
     PlaceTest() {
-        context.beginTurn(100_000 * MILLI);
+        context.beginInput(100_000 * MILLI);
     }
 
     private void follow(String root, String... path) {
         String parent = path[path.length - 1];
-        place.follow(id(parent), "", 20 * MILLI, Stand.position(root, 10 * MILLI, 1));
-        place.ancestorPath(Stand.ancestorPath(root, path));
+        place.setParent(id(parent), "", 20 * MILLI, Stand.position(root, 10 * MILLI, 1));
+        place.setAncestorPath(Stand.ancestorPath(root, path));
     }
 
     private boolean beacon(long number) {
-        return place.beacon(new AttachMessage.RootHeartbeat(number, 10 * MILLI, 0));
+        return place.recordBeacon(new AttachMessage.RootHeartbeat(number, 10 * MILLI, 0));
     }
 
     private void passMillis(long millis) {
-        context.beginTurn(context.now() + millis * MILLI);
+        context.beginInput(context.now() + millis * MILLI);
     }
 
     @Test
@@ -79,7 +79,7 @@ class PlaceTest {
     @Test
     void aBeaconThatAHopHeldIsAsOldAsThat() {
         follow("old", "old");
-        place.beacon(new AttachMessage.RootHeartbeat(1, 10 * MILLI, timeout * MILLI));
+        place.recordBeacon(new AttachMessage.RootHeartbeat(1, 10 * MILLI, timeout * MILLI));
         assertThat(place.isAttached()).isTrue();
         passMillis(1);
         assertThat(place.isAttached()).isFalse();
@@ -89,7 +89,7 @@ class PlaceTest {
     void theBeaconsOfAnotherRootCountAnew() {
         follow("old", "old");
         beacon(1000);
-        place.ancestorPath(Stand.ancestorPath("older", "older", "old"));
+        place.setAncestorPath(Stand.ancestorPath("older", "older", "old"));
         assertThat(place.isAttached()).isFalse();
         assertThat(beacon(1)).isTrue();
     }
@@ -115,10 +115,10 @@ class PlaceTest {
         follow("old", "old");
         beacon(1);
         passMillis(timeout);
-        place.adrift(500 * MILLI);
+        place.recordAncestorSearch(500 * MILLI);
         passMillis(timeout / 2);
         assertThat(place.isBeaconLost()).isFalse();
-        place.adrift(settings.orphanGrace().toNanos() + 1);
+        place.recordAncestorSearch(settings.orphanGrace().toNanos() + 1);
         assertThat(place.isBeaconLost()).isTrue();
     }
 
@@ -127,7 +127,7 @@ class PlaceTest {
         follow("old", "old");
         beacon(1);
         passMillis(timeout + 1);
-        place.beaconLost();
+        place.recordBeaconTimeout();
         beacon(2);
         passMillis(2 * timeout);
         assertThat(place.isAttached()).isTrue();
@@ -148,8 +148,8 @@ class PlaceTest {
         follow("old", "old");
         beacon(1);
         passMillis(timeout + 1);
-        place.beaconLost();
-        place.ancestorPath(Stand.ancestorPath("older", "older", "old"));
+        place.recordBeaconTimeout();
+        place.setAncestorPath(Stand.ancestorPath("older", "older", "old"));
         beacon(1);
         passMillis(timeout + 1);
         assertThat(place.isAttached()).isFalse();

@@ -61,22 +61,22 @@ final class QueuedReports {
 
     /** Sends the remaining reports and lets the grace period end. */
     List<NodeId> missingAtTheParent() {
-        while (middle.hasNews()) {
+        while (middle.hasRecordsToReport()) {
             report();
         }
-        rootContext.beginTurn(rootContext.now() + root.graceNanos());
+        rootContext.beginInput(rootContext.now() + root.graceNanos());
         root.tick();
         return tree.keySet().stream().filter(node -> !root.contains(node)).toList();
     }
 
     private void report() {
-        root.apply(MIDDLE, middle.takeNews(RECORDS_PER_REPORT));
+        root.apply(MIDDLE, middle.takeRecordsToReport(RECORDS_PER_REPORT));
     }
 
     private void move(MembershipRecord mover) {
         // The old parent's report may come first.
         if (random.nextBoolean()) {
-            middle.apply(via(mover.node()), mover.ended());
+            middle.apply(via(mover.node()), mover.asEnded());
         }
         attach(attached(mover.node().name(), mover.number() + 1, anyParentOutside(subtree(mover.node()))));
     }

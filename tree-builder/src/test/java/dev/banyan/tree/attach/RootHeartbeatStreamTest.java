@@ -14,11 +14,11 @@ class RootHeartbeatStreamTest {
     private long number = 1_000;
 
     private void beacon() {
-        stream.sent(++number, stand.now);
+        stream.recordIfNewer(++number, stand.now);
     }
 
     private boolean hear(long parentDelayNanos) {
-        return stand.attachment.hear(stream, id("p"), parentDelayNanos);
+        return stand.attachment.followHeartbeats(stream, id("p"), parentDelayNanos);
     }
 
     private void hearFor(long millis) {
@@ -39,7 +39,7 @@ class RootHeartbeatStreamTest {
         hearFor(5_000);
         assertThat(isOrphaned()).isFalse();
         assertThat(stand.attachment.isAttached()).isTrue();
-        assertThat(stand.attachment.stream()).isSameAs(stream);
+        assertThat(stand.attachment.heartbeatStream()).isSameAs(stream);
     }
 
     @Test
@@ -55,15 +55,15 @@ class RootHeartbeatStreamTest {
     @Test
     void isHeardFromTheParentAlone() {
         beacon();
-        assertThat(stand.attachment.hear(stream, id("old"), 0)).isFalse();
-        assertThat(stand.attachment.stream()).isNull();
+        assertThat(stand.attachment.followHeartbeats(stream, id("old"), 0)).isFalse();
+        assertThat(stand.attachment.heartbeatStream()).isNull();
     }
 
     @Test
     void isNotHeardWhileItsLastBeaconIsOlderThanWhatIsKnown() {
-        stream.sent(1, stand.now);
+        stream.recordIfNewer(1, stand.now);
         assertThat(hear(10 * MILLI)).isFalse();
-        assertThat(stand.attachment.stream()).isNull();
+        assertThat(stand.attachment.heartbeatStream()).isNull();
     }
 
     @Test
@@ -71,7 +71,7 @@ class RootHeartbeatStreamTest {
         beacon();
         hear(10 * MILLI);
         hearFor(5_000);
-        stand.attachment.leaveStream();
+        stand.attachment.unfollowHeartbeats();
         long timeout = stand.settings.beaconTimeout().toMillis();
         stand.pass(timeout - 250);
         assertThat(isOrphaned()).isFalse();
@@ -84,17 +84,17 @@ class RootHeartbeatStreamTest {
         beacon();
         hear(10 * MILLI);
         stand.receive("p", new AttachMessage.RootHeartbeat(number, 10 * MILLI, 0));
-        assertThat(stand.attachment.stream()).isSameAs(stream);
+        assertThat(stand.attachment.heartbeatStream()).isSameAs(stream);
         stand.receive("p", new AttachMessage.RootHeartbeat(number + 1, 10 * MILLI, 0));
-        assertThat(stand.attachment.stream()).isNull();
+        assertThat(stand.attachment.heartbeatStream()).isNull();
         assertThat(stand.attachment.isAttached()).isTrue();
     }
 
     @Test
     void takesNoBeaconThatIsNoNews() {
-        assertThat(stream.sent(5, 10)).isTrue();
-        assertThat(stream.sent(5, 20)).isFalse();
-        assertThat(stream.sent(4, 30)).isFalse();
+        assertThat(stream.recordIfNewer(5, 10)).isTrue();
+        assertThat(stream.recordIfNewer(5, 20)).isFalse();
+        assertThat(stream.recordIfNewer(4, 30)).isFalse();
         assertThat(stream.number()).isEqualTo(5);
         assertThat(stream.atNanos()).isEqualTo(10);
     }

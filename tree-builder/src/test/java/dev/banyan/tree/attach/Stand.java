@@ -233,7 +233,7 @@ final class Stand {
     }
 
     boolean told(Predicate<TreeEvent> wanted) {
-        return indexOf(e -> e instanceof Effect.Tell tell && wanted.test(tell.event())) >= 0;
+        return indexOf(e -> e instanceof Effect.Emit tell && wanted.test(tell.event())) >= 0;
     }
 
     boolean dialled(String peer) {

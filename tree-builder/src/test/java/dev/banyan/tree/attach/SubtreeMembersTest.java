@@ -41,7 +41,7 @@ class SubtreeMembersTest {
     }
 
     private void passMillis(long millis) {
-        context.beginTurn(context.now() + millis * Stand.MILLI);
+        context.beginInput(context.now() + millis * Stand.MILLI);
         roster.tick();
     }
 
@@ -110,14 +110,14 @@ class SubtreeMembersTest {
         attached("a", "a", 1, "me");
         attached("a", "polite", 1, "a");
         attached("a", "dead", 1, "a");
-        context.endTurn();
+        context.takeEffects();
         roster.apply(id("a"), new MembershipRecord(member("polite"), 1, Optional.empty(), true, true));
         detached("a", "dead", 1, true);
-        assertThat(context.endTurn())
+        assertThat(context.takeEffects())
                 .containsExactly(
-                        new Effect.Tell(
+                        new Effect.Emit(
                                 new TreeEvent.MemberDetached(id("polite"), TreeEvent.Departure.LEFT, "left the group")),
-                        new Effect.Tell(
+                        new Effect.Emit(
                                 new TreeEvent.MemberDetached(id("dead"), TreeEvent.Departure.GONE, "process exited")));
     }
 
@@ -125,10 +125,10 @@ class SubtreeMembersTest {
     void belowTheRootADetachedSubtreeIsForgottenAtOnceAndTheLossReported() {
         attached("a", "a", 1, "me");
         attached("a", "x", 1, "a");
-        roster.takeNews(10);
+        roster.takeRecordsToReport(10);
         detached("a", "a", 1, false);
         assertThat(parents()).isEmpty();
-        assertThat(roster.takeNews(10)).singleElement().satisfies(c -> {
+        assertThat(roster.takeRecordsToReport(10)).singleElement().satisfies(c -> {
             assertThat(c.member().id()).isEqualTo(id("a"));
             assertThat(c.parent()).isEmpty();
         });
@@ -137,9 +137,9 @@ class SubtreeMembersTest {
     @Test
     void aRepeatedFactIsNoNews() {
         attached("a", "a", 1, "me");
-        roster.takeNews(10);
+        roster.takeRecordsToReport(10);
         attached("a", "a", 1, "me");
-        assertThat(roster.hasNews()).isFalse();
+        assertThat(roster.hasRecordsToReport()).isFalse();
     }
 
     @Test
@@ -147,42 +147,42 @@ class SubtreeMembersTest {
         attached("x", "x", 1, "me");
         attached("y", "y", 1, "me");
         attached("z", "z", 1, "me");
-        assertThat(roster.takeNews(2)).hasSize(2);
-        assertThat(roster.takeNews(2)).hasSize(1);
+        assertThat(roster.takeRecordsToReport(2)).hasSize(2);
+        assertThat(roster.takeRecordsToReport(2)).hasSize(1);
     }
 
     @Test
     void theBestMemberIsTheSuccessor() {
         attached("young", "young", 1, "me");
         attached("old", "old", 1, "me");
-        assertThat(roster.best().map(Member::id)).contains(id("old"));
+        assertThat(roster.highestRanked().map(Member::id)).contains(id("old"));
         detached("old", "old", 1, true);
-        assertThat(roster.best().map(Member::id)).contains(id("young"));
+        assertThat(roster.highestRanked().map(Member::id)).contains(id("young"));
     }
 
     @Test
     void aDeathWhileThereWasNoParentIsToldToTheNextOne() {
         attached("a", "a", 1, "me");
-        roster.takeNews(10);
+        roster.takeRecordsToReport(10);
         detached("a", "a", 1, true);
         roster.reportAll();
-        assertThat(roster.takeNews(10))
+        assertThat(roster.takeRecordsToReport(10))
                 .anyMatch(c -> c.member().id().equals(id("a")) && c.parent().isEmpty());
     }
 
     @Test
     void theDeathOfWhomOnlyTheRootStillCountsIsPassedOn() {
         detached("a", "x", 1, true);
-        assertThat(roster.takeNews(10)).anyMatch(c -> c.member().id().equals(id("x")));
+        assertThat(roster.takeRecordsToReport(10)).anyMatch(c -> c.member().id().equals(id("x")));
     }
 
     @Test
     void theBestIsTheBestOfThoseThatAreLeft() {
         attached("young", "young", 1, "me");
         attached("young", "old", 1, "young");
-        assertThat(roster.best()).contains(member("old"));
+        assertThat(roster.highestRanked()).contains(member("old"));
         detached("young", "old", 1, false);
-        assertThat(roster.best()).contains(member("young"));
+        assertThat(roster.highestRanked()).contains(member("young"));
     }
 
     /** At the root: {@code mover} with {@code x} and {@code y} below it is under {@code a}. */
@@ -235,7 +235,7 @@ class SubtreeMembersTest {
         attached("a", "a", 1, "me");
         detached("a", "x", 2, true);
         detached("a", "x", 1, true);
-        assertThat(roster.takeNews(10))
+        assertThat(roster.takeRecordsToReport(10))
                 .filteredOn(c -> c.member().id().equals(id("x")))
                 .singleElement()
                 .returns(2L, MembershipRecord::attachNumber);
@@ -248,7 +248,9 @@ class SubtreeMembersTest {
         attached("a", "y", 1, "a");
         attached("a", "x", 2, "y");
         roster.reportAll();
-        assertThat(roster.takeNews(10)).extracting(MembershipRecord::node).containsExactly(id("a"), id("y"), id("x"));
+        assertThat(roster.takeRecordsToReport(10))
+                .extracting(MembershipRecord::node)
+                .containsExactly(id("a"), id("y"), id("x"));
     }
 
     /** The reports of a large subtree take many messages, and members move before the last one has been sent. */

@@ -12,7 +12,7 @@ class ApplicationLoaderTest {
     void pekkosDefaultsLoseOnlyTheirComments() {
         Config plain = ConfigFactory.parseResources(getClass().getClassLoader(), "reference.conf")
                 .resolve();
-        Config reduced = ConfigFactory.parseResources(ApplicationLoader.own(), "reference.conf")
+        Config reduced = ConfigFactory.parseResources(ApplicationLoader.ofLibrary(), "reference.conf")
                 .resolve();
 
         assertThat(reduced.root().unwrapped()).isEqualTo(plain.root().unwrapped());

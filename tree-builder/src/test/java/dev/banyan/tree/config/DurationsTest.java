@@ -20,7 +20,7 @@ class DurationsTest {
         "PT24H, 24 h"
     })
     void areExactAndHaveAUnit(Duration duration, String text) {
-        assertThat(Durations.text(duration)).isEqualTo(text);
+        assertThat(Durations.format(duration)).isEqualTo(text);
     }
 
     @ParameterizedTest
@@ -39,6 +39,6 @@ class DurationsTest {
         "PT-1.55S, -1.5 s"
     })
     void roundsAMeasuredTimeToSuitItsSize(Duration duration, String text) {
-        assertThat(Durations.rounded(duration)).isEqualTo(text);
+        assertThat(Durations.formatRounded(duration)).isEqualTo(text);
     }
 }

@@ -64,7 +64,7 @@ class SectionTest {
         assertSays(
                 () -> with("8").intBetween(8, 9, "other", 7),
                 "a.b.other: must be a whole number between 8 and 9, was 7");
-        assertThat(with("8").bad("other", "must be above key, was 7"))
+        assertThat(with("8").invalid("other", "must be above key, was 7"))
                 .hasMessage("a.b.other: must be above key, was 7");
     }
 
@@ -227,7 +227,7 @@ class SectionTest {
 
     @Test
     void leavesTheReasonToChecksOfSeveralKeys() {
-        assertThat(with("1").bad("key", "must be above other, was 1"))
+        assertThat(with("1").invalid("key", "must be above other, was 1"))
                 .hasMessage("node.conf: 2: a.b.key: must be above other, was 1");
     }
 }

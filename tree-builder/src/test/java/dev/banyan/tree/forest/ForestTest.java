@@ -47,7 +47,7 @@ class ForestTest {
         assertHolds(after, cities);
         int lost = lostEdges(before, after);
         double edges = 4 * 217;
-        assertThat(after.changedEdges(before)).isBetween(lost / 2, (int) (lost + SETTINGS.changeShare() * edges));
+        assertThat(after.countChangedEdges(before)).isBetween(lost / 2, (int) (lost + SETTINGS.changeShare() * edges));
         for (int s = 0; s < 4; s++) {
             assertThat((double) after.maxDelayNanos(s) / before.maxDelayNanos(s))
                     .isLessThan(1.2);
@@ -60,7 +60,7 @@ class ForestTest {
         ForestSettings still = new ForestSettings(4, 20, 0);
         Forest before = Forest.plan(cities::oneWayNanos, ForestRoster.uniform(100, 3, 8), still);
 
-        assertThat(before.replan(cities::oneWayNanos, before.roster(), still).changedEdges(before))
+        assertThat(before.replan(cities::oneWayNanos, before.roster(), still).countChangedEdges(before))
                 .isZero();
     }
 
@@ -120,7 +120,7 @@ class ForestTest {
         Topology cities = Topology.cities(150, 9);
         ForestRoster roster = ForestRoster.uniform(150, 0, 8);
         assertThat(Forest.plan(cities::oneWayNanos, roster, SETTINGS)
-                        .changedEdges(Forest.plan(cities::oneWayNanos, roster, SETTINGS)))
+                        .countChangedEdges(Forest.plan(cities::oneWayNanos, roster, SETTINGS)))
                 .isZero();
     }
 
@@ -211,7 +211,7 @@ class ForestTest {
                 assertReached(forest, topology, s, member);
                 assertBackedUp(forest, s, member);
             }
-            assertThat(children).isLessThanOrEqualTo(roster.limit(member));
+            assertThat(children).isLessThanOrEqualTo(roster.childLimitOf(member));
             assertThat(interior).isLessThanOrEqualTo(member == roster.source() ? forest.stripeCount() : 1);
         }
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CityTableTest {
-    private final CityTable table = CityTable.standard();
+    private final CityTable table = CityTable.builtIn();
 
     @Test
     void holdsTheCitiesOfTheWorld() {

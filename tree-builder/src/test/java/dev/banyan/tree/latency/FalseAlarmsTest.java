@@ -20,9 +20,9 @@ class FalseAlarmsTest {
     @Test
     void aMinuteWithoutOneEndsThat() {
         alarms.add(5);
-        alarms.forget(5 + FalseAlarms.REMEMBERED.toNanos() - 1);
+        alarms.resetIfQuiet(5 + FalseAlarms.RESET_AFTER.toNanos() - 1);
         assertThat(alarms.factor()).isEqualTo(2);
-        alarms.forget(5 + FalseAlarms.REMEMBERED.toNanos());
+        alarms.resetIfQuiet(5 + FalseAlarms.RESET_AFTER.toNanos());
         assertThat(alarms.factor()).isEqualTo(1);
     }
 }

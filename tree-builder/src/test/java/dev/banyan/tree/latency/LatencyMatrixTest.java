@@ -44,7 +44,7 @@ class LatencyMatrixTest {
         assertThat(parse("a,b,c,d", ",,5,50", ",,7,1", "5,7,,", "50,1,,").filledCount())
                 .isEqualTo(2);
         assertThat(parse("a,b", "0,", "20,0").filledCount()).isZero();
-        assertThat(CityTable.standard().toMatrix().filledCount()).isZero();
+        assertThat(CityTable.builtIn().toMatrix().filledCount()).isZero();
     }
 
     @Test

@@ -13,24 +13,26 @@ import org.junit.jupiter.api.Test;
 class TopologyTest {
     @Test
     void givesEachMemberACityOfItsOwnWhileThereAreEnough() {
-        int cities = CityTable.standard().cities().size();
+        int cities = CityTable.builtIn().cities().size();
         Topology topology = Topology.cities(cities, 1);
 
         TreeSet<String> places = new TreeSet<>();
-        IntStream.range(0, cities).forEach(i -> places.add(topology.place(i)));
+        IntStream.range(0, cities).forEach(i -> places.add(topology.locationName(i)));
         assertThat(places).hasSize(cities);
         assertThat(topology.rttNanos(0, 1))
-                .isEqualTo(CityTable.standard().toMatrix().rttNanos(topology.place(0), topology.place(1)) / 2 * 2);
+                .isEqualTo(CityTable.builtIn().toMatrix().rttNanos(topology.locationName(0), topology.locationName(1))
+                        / 2
+                        * 2);
     }
 
     @Test
     void sharesCitiesEvenlyAmongManyMembers() {
         Topology topology = Topology.cities(10_000, 1);
-        int cities = CityTable.standard().cities().size();
+        int cities = CityTable.builtIn().cities().size();
 
-        long[] counts = CityTable.standard().cities().stream()
+        long[] counts = CityTable.builtIn().cities().stream()
                 .mapToLong(city -> IntStream.range(0, 10_000)
-                        .filter(i -> topology.place(i).equals(city.name()))
+                        .filter(i -> topology.locationName(i).equals(city.name()))
                         .count())
                 .toArray();
         assertThat(Arrays.stream(counts).min().orElseThrow()).isEqualTo(10_000 / cities);
@@ -53,7 +55,7 @@ class TopologyTest {
         LatencyMatrix matrix = MatrixFile.parse("m", "a,b,c\n0,100,20\n100,0,7\n20,7,0");
 
         Topology first = Topology.ofMatrix(matrix, 2, 1);
-        assertThat(List.of(first.place(0), first.place(1))).containsExactly("a", "b");
+        assertThat(List.of(first.locationName(0), first.locationName(1))).containsExactly("a", "b");
         assertThat(first.rttNanos(0, 1)).isEqualTo(100_000_000);
 
         Topology all = Topology.ofMatrix(matrix, 3, 1);
@@ -61,7 +63,7 @@ class TopologyTest {
         assertThat(all.rttNanos(1, 2)).isEqualTo(7_000_000);
 
         Topology more = Topology.ofMatrix(matrix, 5, 1);
-        assertThat(more.place(3) + more.place(4)).isEqualTo("ab");
+        assertThat(more.locationName(3) + more.locationName(4)).isEqualTo("ab");
         assertThat(more.rttNanos(0, 4)).isGreaterThan(100_000_000);
     }
 
@@ -72,7 +74,7 @@ class TopologyTest {
 
         // Pairs at one point: 1.5 ms and two accesses, whose sum has a median of about 9 ms.
         double[] rttMillis = IntStream.range(0, 9_998)
-                .filter(i -> topology.place(i).equals(topology.place(i + 2)))
+                .filter(i -> topology.locationName(i).equals(topology.locationName(i + 2)))
                 .mapToDouble(i -> topology.rttNanos(i, i + 2) / 1e6)
                 .sorted()
                 .toArray();
@@ -90,8 +92,9 @@ class TopologyTest {
             }
         }
         assertThat(hash).isEqualTo(5762826959894507804L);
-        assertThat(Topology.cities(500, 4).place(0) + Topology.cities(500, 4).place(1))
-                .isNotEqualTo(topology.place(0) + topology.place(1));
+        assertThat(Topology.cities(500, 4).locationName(0)
+                        + Topology.cities(500, 4).locationName(1))
+                .isNotEqualTo(topology.locationName(0) + topology.locationName(1));
     }
 
     @Test

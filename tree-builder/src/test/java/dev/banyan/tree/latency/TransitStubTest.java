@@ -65,7 +65,7 @@ class TransitStubTest {
         TransitStub few = TransitStub.of(8, 1000, 5);
         TransitStub many = TransitStub.of(80, 1000, 5);
         for (int member = 1; member < 8; member++) {
-            assertThat(few.place(member)).isEqualTo(many.place(member));
+            assertThat(few.locationName(member)).isEqualTo(many.locationName(member));
             assertThat(few.oneWayNanos(0, member)).isEqualTo(many.oneWayNanos(0, member));
         }
     }

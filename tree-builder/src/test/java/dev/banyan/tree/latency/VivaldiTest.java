@@ -32,7 +32,7 @@ class VivaldiTest {
         for (int sample = 0; sample < samples; sample++) {
             for (int i = 0; i < members.size(); i++) {
                 int peer = (i + 1 + random.nextInt(members.size() - 1)) % members.size();
-                members.get(i).measured(id(peer), members.get(peer).coordinate(), topology.rttNanos(i, peer));
+                members.get(i).update(id(peer), members.get(peer).coordinate(), topology.rttNanos(i, peer));
             }
         }
         return members;
@@ -88,7 +88,7 @@ class VivaldiTest {
     @Test
     void nodesAtOnePointPart() {
         Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
-        vivaldi.measured(id(1), ORIGIN, 100 * MILLI);
+        vivaldi.update(id(1), ORIGIN, 100 * MILLI);
         assertThat(vivaldi.coordinate().rttNanos(ORIGIN)).isGreaterThan(5 * MILLI);
     }
 
@@ -97,8 +97,8 @@ class VivaldiTest {
         Vivaldi calm = new Vivaldi(new SplittableRandom(1));
         Vivaldi disturbed = new Vivaldi(new SplittableRandom(1));
         for (int i = 0; i < 20; i++) {
-            calm.measured(id(1), ORIGIN, 50 * MILLI);
-            disturbed.measured(id(1), ORIGIN, (i == 10 ? 5000 : 50) * MILLI);
+            calm.update(id(1), ORIGIN, 50 * MILLI);
+            disturbed.update(id(1), ORIGIN, (i == 10 ? 5000 : 50) * MILLI);
         }
         assertThat(disturbed.coordinate()).isEqualTo(calm.coordinate());
     }
@@ -123,7 +123,7 @@ class VivaldiTest {
         point[1] = x;
         Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
 
-        vivaldi.measured(id(1), new Coordinate(List.of(point), height, adjustment, error), 10 * MILLI);
+        vivaldi.update(id(1), new Coordinate(List.of(point), height, adjustment, error), 10 * MILLI);
 
         assertThat(vivaldi.coordinate()).isEqualTo(ORIGIN);
         assertThat(vivaldi.rejectedCount()).isEqualTo(1);
@@ -133,9 +133,9 @@ class VivaldiTest {
     @Test
     void anotherNumberOfDimensionsAndRoundTripsThatCannotBeAreRefused() {
         Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
-        vivaldi.measured(id(1), Coordinate.origin(2, 0, 1), 10 * MILLI);
-        vivaldi.measured(id(1), ORIGIN, 0);
-        vivaldi.measured(id(1), ORIGIN, 10_001 * MILLI);
+        vivaldi.update(id(1), Coordinate.origin(2, 0, 1), 10 * MILLI);
+        vivaldi.update(id(1), ORIGIN, 0);
+        vivaldi.update(id(1), ORIGIN, 10_001 * MILLI);
         assertThat(vivaldi.rejectedCount()).isEqualTo(3);
         assertThat(vivaldi.coordinate()).isEqualTo(ORIGIN);
         assertThatThrownBy(() -> ORIGIN.rttNanos(Coordinate.origin(2, 0, 1))).hasMessageContaining("had 4 and 2");
@@ -151,7 +151,7 @@ class VivaldiTest {
                     .mapToObj(value -> (float) value)
                     .toList();
             Coordinate theirs = new Coordinate(point, random.nextInt(10), random.nextInt(21) - 10, random.nextInt(2));
-            vivaldi.measured(id(random.nextInt(5)), theirs, 1 + random.nextLong(10_000 * MILLI));
+            vivaldi.update(id(random.nextInt(5)), theirs, 1 + random.nextLong(10_000 * MILLI));
             assertThat(vivaldi.coordinate().rttNanos(ORIGIN)).isBetween(0L, 1_000_000 * MILLI);
         }
         assertThat(vivaldi.resetCount()).isZero();

@@ -36,7 +36,7 @@ class BuilderCoreTest {
         member.handle(0, new Input.ContactsChanged(List.of(ME, PEER)));
         assertThat(member.handle(1, FOREIGN))
                 .containsExactly(
-                        new Effect.Tell(new TreeEvent.ForeignBuilder(PEER, "nice", "narada")),
+                        new Effect.Emit(new TreeEvent.ForeignBuilder(PEER, "nice", "narada")),
                         new Effect.Send(PEER, new MemberMessage.BuiltBy("nice")));
         assertThat(member.handle(2, FOREIGN)).isEmpty();
         assertThat(member.foreignMessages()).isEqualTo(2);
@@ -57,7 +57,7 @@ class BuilderCoreTest {
         member.handle(0, new Input.ContactsChanged(List.of(ME, PEER)));
         Input said = new Input.Received(PEER, new MemberMessage.BuiltBy("planned"));
         assertThat(member.handle(1, said))
-                .containsExactly(new Effect.Tell(new TreeEvent.ForeignBuilder(PEER, "nice", "planned")));
+                .containsExactly(new Effect.Emit(new TreeEvent.ForeignBuilder(PEER, "nice", "planned")));
         assertThat(member.handle(2, said)).isEmpty();
     }
 

@@ -20,6 +20,6 @@ class NaradaSettingsTest {
         assertThat(settings.linkCost(10_000)).isEqualTo(10_000);
         assertThat(settings.linkCost(40_000)).isEqualTo(160_000);
         assertThat(settings.linkCost(10)).isEqualTo(1);
-        assertThat(settings.linkCost(30_000_000)).isLessThan(MeshMessage.TRANSIENT_COST / 4);
+        assertThat(settings.linkCost(30_000_000)).isLessThan(MeshMessage.LEAVING_PENALTY / 4);
     }
 }

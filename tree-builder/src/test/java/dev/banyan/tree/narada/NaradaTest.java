@@ -124,8 +124,8 @@ class NaradaTest {
         assertThat(sent(B, MeshMessage.LinkReply.class))
                 .containsOnly(new MeshMessage.LinkReply(MeshMessage.Answer.GROUP_FULL, 2));
         assertThat(effects)
-                .filteredOn(Effect.Tell.class::isInstance)
-                .containsExactly(new Effect.Tell(new TreeEvent.GroupOutgrewBuilder(B, 2)));
+                .filteredOn(Effect.Emit.class::isInstance)
+                .containsExactly(new Effect.Emit(new TreeEvent.GroupOutgrewBuilder(B, 2)));
         assertThat(narada.members()).containsExactly(A, ME);
     }
 
@@ -133,7 +133,7 @@ class NaradaTest {
     void saysThatItIsRefusedItself() {
         start(A);
         receive(A, new MeshMessage.LinkReply(MeshMessage.Answer.GROUP_FULL, 40));
-        assertThat(effects).contains(new Effect.Tell(new TreeEvent.GroupOutgrewBuilder(ME, 40)));
+        assertThat(effects).contains(new Effect.Emit(new TreeEvent.GroupOutgrewBuilder(ME, 40)));
     }
 
     @Test

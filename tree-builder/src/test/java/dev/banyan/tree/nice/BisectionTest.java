@@ -30,17 +30,17 @@ class BisectionTest {
     @Test
     void separatesTwoGroupsHoweverTheyAreOrdered() {
         Cluster cluster = line(10, 1000, 20, 1010, 30, 1020, 40, 1030, 50);
-        boolean[] halves = Bisection.halves(cluster);
-        assertThat(Bisection.half(halves, halves[0])).containsExactly(0, 2, 4, 6, 8);
-        assertThat(Bisection.half(halves, !halves[0])).containsExactly(1, 3, 5, 7);
+        boolean[] halves = Bisection.split(cluster);
+        assertThat(Bisection.indicesOfHalf(halves, halves[0])).containsExactly(0, 2, 4, 6, 8);
+        assertThat(Bisection.indicesOfHalf(halves, !halves[0])).containsExactly(1, 3, 5, 7);
     }
 
     @Test
     void alwaysGivesHalvesOfEqualSize() {
         for (int size = 9; size < 30; size++) {
             int[] places = new SplittableRandom(size).ints(size, 1, 100_000).toArray();
-            boolean[] halves = Bisection.halves(line(places));
-            assertThat(Bisection.half(halves, true).length).isBetween(size / 2, (size + 1) / 2);
+            boolean[] halves = Bisection.split(line(places));
+            assertThat(Bisection.indicesOfHalf(halves, true).length).isBetween(size / 2, (size + 1) / 2);
         }
     }
 
@@ -50,7 +50,7 @@ class BisectionTest {
         for (int i = 0; i < 20; i++) {
             places[i] = (i % 2) * 50_000 + i * 10 + 1;
         }
-        boolean[] halves = Bisection.halves(line(places));
+        boolean[] halves = Bisection.split(line(places));
         for (int i = 2; i < 20; i++) {
             assertThat(halves[i]).isEqualTo(halves[i % 2]);
         }

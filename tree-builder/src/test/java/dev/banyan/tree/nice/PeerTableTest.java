@@ -23,7 +23,7 @@ class PeerTableTest {
 
     @Test
     void forgetsAPeerAWhileAfterItWasLastNamed() {
-        table.get(id("a"));
+        table.getOrAdd(id("a"));
         beats(KEEP_BEATS);
         assertThat(table.find(id("a"))).isPresent();
         beats(1);
@@ -33,7 +33,7 @@ class PeerTableTest {
     @Test
     void keepsEachPeerForTheSameTimeWhenTheyWereNamedAtDifferentBeats() {
         for (int beat = 0; beat < KEEP_BEATS; beat++) {
-            table.get(id("a" + beat));
+            table.getOrAdd(id("a" + beat));
             beats(1);
         }
         for (int beat = 0; beat < KEEP_BEATS; beat++) {
@@ -45,9 +45,9 @@ class PeerTableTest {
 
     @Test
     void startsAnewForAPeerThatIsNamedAgain() {
-        table.get(id("a"));
+        table.getOrAdd(id("a"));
         beats(KEEP_BEATS);
-        table.get(id("a"));
+        table.getOrAdd(id("a"));
         beats(KEEP_BEATS);
         assertThat(table.find(id("a"))).isPresent();
     }

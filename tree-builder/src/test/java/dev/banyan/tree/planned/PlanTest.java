@@ -18,7 +18,7 @@ class PlanTest {
     private final Plan plan = new Plan(Samples.DEFAULTS);
 
     private void here(String name, int age, int slots, int millis) {
-        roster.hear(Samples.member(name, age, slots), Samples.at(millis));
+        roster.recordHeartbeat(Samples.member(name, age, slots), Samples.at(millis));
     }
 
     private void aLineOf(int members, int slots) {
@@ -30,7 +30,7 @@ class PlanTest {
     private SortedMap<NodeId, List<NodeId>> childrenByParent() {
         TreeMap<NodeId, List<NodeId>> children = new TreeMap<>();
         for (PlanRoster.Entry entry : roster.entries()) {
-            plan.of(entry.id)
+            plan.placeOf(entry.id)
                     .parent()
                     .ifPresent(parent -> children.computeIfAbsent(parent, p -> new ArrayList<>())
                             .add(entry.id));
@@ -41,9 +41,10 @@ class PlanTest {
     @Test
     void hasTheBestRankForItsRoot() {
         aLineOf(5, 2);
-        plan.renew(roster);
-        assertThat(plan.of(Samples.id("n000"))).isEqualTo(Place.NONE);
-        assertThat(roster.entries().stream().filter(e -> plan.of(e.id).parent().isPresent()))
+        plan.update(roster);
+        assertThat(plan.placeOf(Samples.id("n000"))).isEqualTo(Place.NONE);
+        assertThat(roster.entries().stream()
+                        .filter(e -> plan.placeOf(e.id).parent().isPresent()))
                 .hasSize(4);
     }
 
@@ -53,7 +54,7 @@ class PlanTest {
         for (int i = 1; i < 40; i++) {
             here("n" + i, i, i % 3, i * 7 % 50);
         }
-        assertThat(plan.renew(roster)).isZero();
+        assertThat(plan.update(roster)).isZero();
         childrenByParent().forEach((parent, children) -> {
             PlanRoster.Entry entry = roster.find(parent);
             assertThat(entry).isNotNull();
@@ -67,28 +68,28 @@ class PlanTest {
         here("a", 1, 0, 1);
         here("b", 2, 0, 2);
         here("c", 3, 0, 3);
-        assertThat(plan.renew(roster)).isEqualTo(1);
-        assertThat(plan.of(Samples.id("b")).parent()).contains(Samples.id("root"));
-        assertThat(plan.of(Samples.id("c"))).isEqualTo(Place.NONE);
+        assertThat(plan.update(roster)).isEqualTo(1);
+        assertThat(plan.placeOf(Samples.id("b")).parent()).contains(Samples.id("root"));
+        assertThat(plan.placeOf(Samples.id("c"))).isEqualTo(Place.NONE);
     }
 
     @Test
     void hasNoPlaceForAnybodyBelowARootThatTakesNoChildren() {
         here("root", 0, 0, 0);
         here("a", 1, 4, 1);
-        assertThat(plan.renew(roster)).isEqualTo(1);
-        assertThat(plan.of(Samples.id("a"))).isEqualTo(Place.NONE);
+        assertThat(plan.update(roster)).isEqualTo(1);
+        assertThat(plan.placeOf(Samples.id("a"))).isEqualTo(Place.NONE);
     }
 
     @Test
     void namesTheGrandparentFirstAmongTheAlternatives() {
         aLineOf(30, 2);
-        plan.renew(roster);
+        plan.update(roster);
         int asked = 0;
         for (PlanRoster.Entry entry : roster.entries()) {
-            Place place = plan.of(entry.id);
+            Place place = plan.placeOf(entry.id);
             if (place.parent().isPresent()) {
-                plan.of(place.parent().get())
+                plan.placeOf(place.parent().get())
                         .parent()
                         .ifPresent(grandparent ->
                                 assertThat(place.alternatives()).first().isEqualTo(grandparent));
@@ -105,19 +106,20 @@ class PlanTest {
     @Test
     void keepsMostPlacesWhenSomebodyLeavesAndAnotherComes() {
         aLineOf(60, 3);
-        plan.renew(roster);
+        plan.update(roster);
         TreeMap<NodeId, Place> before = new TreeMap<>();
-        roster.entries().forEach(entry -> before.put(entry.id, plan.of(entry.id)));
+        roster.entries().forEach(entry -> before.put(entry.id, plan.placeOf(entry.id)));
         roster.forget(List.of(Samples.id("n059")));
         here("new", 60, 3, 600);
-        plan.renew(roster);
+        plan.update(roster);
         long changed = before.entrySet().stream()
                 .filter(e -> roster.contains(e.getKey()))
-                .filter(e -> !plan.of(e.getKey()).parent().equals(e.getValue().parent()))
+                .filter(e ->
+                        !plan.placeOf(e.getKey()).parent().equals(e.getValue().parent()))
                 .count();
         assertThat(changed).isLessThanOrEqualTo(4);
-        assertThat(plan.of(Samples.id("new")).parent()).isPresent();
-        assertThat(plan.of(Samples.id("n059"))).isEqualTo(Place.NONE);
+        assertThat(plan.placeOf(Samples.id("new")).parent()).isPresent();
+        assertThat(plan.placeOf(Samples.id("n059"))).isEqualTo(Place.NONE);
     }
 
     @Test
@@ -125,17 +127,18 @@ class PlanTest {
         for (int i = 0; i < 60; i++) {
             here(String.format("n%03d", i), i, 3, i * 37 % 60 * 5);
         }
-        plan.renew(roster);
+        plan.update(roster);
         for (int i = 0; i < 60; i++) {
             here(String.format("n%03d", i), i, 3, i * 10);
         }
-        plan.renew(roster);
+        plan.update(roster);
         SortedMap<NodeId, List<NodeId>> renewed = childrenByParent();
         Plan fresh = new Plan(Samples.DEFAULTS);
-        fresh.renew(roster);
+        fresh.update(roster);
         long asFresh = roster.entries().stream()
-                .filter(entry ->
-                        fresh.of(entry.id).parent().equals(plan.of(entry.id).parent()))
+                .filter(entry -> fresh.placeOf(entry.id)
+                        .parent()
+                        .equals(plan.placeOf(entry.id).parent()))
                 .count();
         assertThat(renewed).isNotEmpty();
         assertThat(asFresh).isEqualTo(60);

@@ -47,7 +47,7 @@ public abstract class CoreNode {
                 world.transmit(this, send);
             } else if (effect instanceof Effect.OfferCandidates offer) {
                 offered = offer.nearestFirst();
-            } else if (effect instanceof Effect.Tell tell) {
+            } else if (effect instanceof Effect.Emit tell) {
                 told.add(tell.event());
             }
         }

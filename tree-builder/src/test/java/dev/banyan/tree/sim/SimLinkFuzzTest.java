@@ -51,7 +51,7 @@ class SimLinkFuzzTest {
                     .withDialTimeout(Duration.ofMillis(500))
                     .withLinkBuffers(new SimSettings.LinkBuffers(100_000, 20_000, 60_000, 500));
             sim = new Simulation(seed, settings, (from, to) -> (5 + 7L * (from + to)) * MILLI)
-                    .rerunBy("mvn -pl tree-builder test -Dtest=SimLinkFuzzTest -Dbanyan.seed=" + seed);
+                    .setRerunCommand("mvn -pl tree-builder test -Dtest=SimLinkFuzzTest -Dbanyan.seed=" + seed);
             for (int i = 0; i < NODES; i++) {
                 sim.limitUplink(i, 4_000_000);
                 start(i);

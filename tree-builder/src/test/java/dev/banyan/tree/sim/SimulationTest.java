@@ -53,8 +53,8 @@ class SimulationTest {
     void brokenInvariantNamesSeedTimeNodeEventAndTheWayToRunItAgain() {
         ScriptedProcess b = new ScriptedProcess();
         Simulation sim = ScriptedProcess.pair(ScriptedProcess.settings(), new ScriptedProcess(), b)
-                .rerunBy("mvn test -Dtest=X -Dbanyan.seed=1")
-                .check((view, node) ->
+                .setRerunCommand("mvn test -Dtest=X -Dbanyan.seed=1")
+                .addInvariant((view, node) ->
                         node == 1 && view.nowNanos() > 0 ? Optional.of("node 1 heard something") : Optional.empty());
         sim.command(0, new Do(new SimEffect.SendDatagram(1, "boo", 3)));
 
@@ -150,11 +150,11 @@ class SimulationTest {
     @Test
     void countsWhatTheScenarioCarriesByTheTimeItDoes() {
         Simulation sim = ScriptedProcess.pair(ScriptedProcess.settings(), new ScriptedProcess(), new ScriptedProcess());
-        sim.carryFrom(0, "x", 10, 5);
-        sim.carryFrom(0, "x", 10, 5);
-        sim.carryTo(1, "x", 10, 5);
+        sim.addSendRate(0, "x", 10, 5);
+        sim.addSendRate(0, "x", 10, 5);
+        sim.addReceiveRate(1, "x", 10, 5);
         sim.runFor(Duration.ofSeconds(2));
-        sim.carryFrom(0, "x", 10, -5);
+        sim.addSendRate(0, "x", 10, -5);
         sim.runFor(Duration.ofSeconds(2));
 
         assertThat(sim.metrics().linkMessagesSent(0, 0)).isEqualTo(30);
@@ -171,7 +171,7 @@ class SimulationTest {
         Simulation sim = ScriptedProcess.pair(ScriptedProcess.settings(), a, new ScriptedProcess());
         sim.runFor(Duration.ofSeconds(1));
         a.wakeNanos = 1_500 * MILLI;
-        sim.wakeChanged(0);
+        sim.rescheduleWake(0);
         sim.runFor(Duration.ofSeconds(1));
 
         assertThat(a.millisOf(SimEvent.Wake.class)).containsExactly(1_500L);

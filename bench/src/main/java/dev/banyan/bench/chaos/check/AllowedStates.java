@@ -24,7 +24,7 @@ final class AllowedStates {
 
     /** Returns whether a fault explains why a successful deployment ended before {@code member} was current. */
     boolean mayMiss(Event<Deployed> deploy, String member) {
-        return outages.disturbed(deploy.node(), member, deploy.start(), deploy.end())
+        return outages.mayBeDelayed(deploy.node(), member, deploy.start(), deploy.end())
                 || hadFullDisk(member, deploy)
                 || history.corrupted(member, deploy.fact().name(), deploy.start(), deploy.end());
     }
@@ -35,7 +35,7 @@ final class AllowedStates {
      * @param version the version that the member reports
      */
     boolean mayBeAfterCommand(Event<Rollout> report, String member, Target target, int version) {
-        boolean disturbed = outages.disturbed(report.node(), member, report.start(), report.end());
+        boolean disturbed = outages.mayBeDelayed(report.node(), member, report.start(), report.end());
         return mayStayInState(report, member, target, version)
                 || switch (target.state()) {
                     case "OFFLINE", "WAITING" -> disturbed;
@@ -53,7 +53,7 @@ final class AllowedStates {
                                                                 report.end()))))
                                 // A suspended node's hooks time out.
                                 || (!isBroken(version)
-                                        && outages.separated(member, member, report.start(), report.end()));
+                                        && outages.directlyAffected(member, member, report.start(), report.end()));
                     default -> false;
                 };
     }
@@ -95,7 +95,7 @@ final class AllowedStates {
     }
 
     private boolean hadFullDisk(String member, Event<?> during) {
-        return history.had(FaultKind.DISK_FULL, member, during.start(), during.end());
+        return history.hadFault(FaultKind.DISK_FULL, member, during.start(), during.end());
     }
 
     private boolean lacksRollbackTarget(Event<Rollout> view, String member) {
@@ -121,7 +121,7 @@ final class AllowedStates {
                 && !other.node().equals(deploy.node())
                 && Stream.<Event<?>>of(deploy, other)
                         .allMatch(command ->
-                                outages.separated(deploy.node(), other.node(), command.start(), command.end()));
+                                outages.directlyAffected(deploy.node(), other.node(), command.start(), command.end()));
     }
 
     /** Whether some copy was corrupted, and no {@code CURRENT} member that got the same deployments as {@code member} has an intact one. */

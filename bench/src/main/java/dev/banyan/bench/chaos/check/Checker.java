@@ -21,7 +21,7 @@ public final class Checker {
         new WaveChecks(history, findings).run();
         new DownloadChecks(history, findings).run();
         new TopicChecks(history, findings).run();
-        new OrderChecks(history, findings).run();
+        new ReplayOrderChecks(history, findings).run();
         new StateChecks(history, findings).run();
         new ClusterChecks(history, findings).run(features);
         new LeakChecks(history, findings).run();

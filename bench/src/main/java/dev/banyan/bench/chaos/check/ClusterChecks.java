@@ -83,7 +83,7 @@ final class ClusterChecks {
             WriteOrder order = new WriteOrder(history);
             for (Event<Read> read :
                     history.all(Read.class, event -> event.node().equals(name))) {
-                order.write(read.fact().name(), read.fact().copy().version())
+                order.findWrite(read.fact().name(), read.fact().copy().version())
                         .ifPresent(write -> findings.always(
                                 Promise.M3,
                                 write.start() < revoke.end(),
@@ -103,7 +103,7 @@ final class ClusterChecks {
                     ReportedGone.class,
                     gone -> gone.overlaps(slow.start(), slow.end() + REPORT_DELAY_MILLIS)
                             && history.nodes().contains(gone.fact().member())
-                            && !others.disturbed(
+                            && !others.mayBeDelayed(
                                     gone.node(),
                                     gone.fact().member(),
                                     Math.min(slow.start(), gone.start()) - REPORT_DELAY_MILLIS,

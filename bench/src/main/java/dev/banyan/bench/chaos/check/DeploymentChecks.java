@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Checks the {@link Promise}s about the run's single deployment (D1 to D3), and about the exit codes of its commands (X1). */
 final class DeploymentChecks {
     /** In these states, a rollout has ended, and each member obtains its version on its own. */
-    private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLED_BACK");
+    private static final Set<String> FINISHED_STATES = Set.of("SUCCEEDED", "ROLLED_BACK");
 
     private final History history;
     private final Findings findings;
@@ -93,7 +93,7 @@ final class DeploymentChecks {
     }
 
     private boolean isFinalReport(Event<Rollout> view) {
-        return view.fact().ofCommand() && DRIVERLESS.contains(view.fact().state());
+        return view.fact().ofCommand() && FINISHED_STATES.contains(view.fact().state());
     }
 
     private void checkTargeted(String name, String node) {
@@ -175,7 +175,7 @@ final class DeploymentChecks {
                     first,
                     view);
         }
-        if (DRIVERLESS.contains(first.fact().state())) {
+        if (FINISHED_STATES.contains(first.fact().state())) {
             first.fact().members().forEach((member, target) -> checkFinalState(first, member, target));
         } else if (!first.fact().generation().isEmpty()) {
             findings.eventually(

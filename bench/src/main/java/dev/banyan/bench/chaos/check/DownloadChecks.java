@@ -47,6 +47,6 @@ final class DownloadChecks {
 
     private boolean mayHaveEvicted(Event<Downloaded> download) {
         return Stream.of(FaultKind.CORRUPT, FaultKind.DISK_FULL)
-                .anyMatch(kind -> history.had(kind, download.node(), 0, download.end()));
+                .anyMatch(kind -> history.hadFault(kind, download.node(), 0, download.end()));
     }
 }

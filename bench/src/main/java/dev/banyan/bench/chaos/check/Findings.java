@@ -29,17 +29,17 @@ final class Findings {
     /** Faults this soon after an operation are shown, because they may have prevented its effect. */
     private static final long AFTERMATH_MILLIS = 10_000;
 
-    private record Found(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
+    private record FailedCheck(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
         long from() {
-            return timed().mapToLong(Event::start).min().orElse(0);
+            return timedEvidence().mapToLong(Event::start).min().orElse(0);
         }
 
         long to() {
-            return timed().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
+            return timedEvidence().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
         /** Returns the evidence that sets the time span. The start of a subscription is left out, because it can be long ago. */
-        private Stream<Event<?>> timed() {
+        private Stream<Event<?>> timedEvidence() {
             return evidence.stream()
                     .filter(event -> !(event.fact() instanceof Observation.Opened)
                             && !(event.fact() instanceof Observation.Notified));
@@ -48,7 +48,7 @@ final class Findings {
 
     private final History history;
     private final Map<Promise, Long> checks = new EnumMap<>(Promise.class);
-    private final List<Found> found = new ArrayList<>();
+    private final List<FailedCheck> found = new ArrayList<>();
     private boolean pending;
 
     Findings(History history) {
@@ -57,23 +57,23 @@ final class Findings {
 
     /** Checks a condition whose failure is final. */
     void always(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        count(promise, 1);
+        countChecks(promise, 1);
         if (!holds) {
-            found.add(new Found(promise, summary.get(), List.of(evidence), 0));
+            found.add(new FailedCheck(promise, summary.get(), List.of(evidence), 0));
         }
     }
 
     /** Checks a condition that later events can still satisfy. */
     void eventually(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        count(promise, 1);
+        countChecks(promise, 1);
         if (!holds) {
-            found.add(new Found(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
+            found.add(new FailedCheck(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
             pending = true;
         }
     }
 
     /** Checks a condition that later events can satisfy until a deadline, in milliseconds since the start of the run. */
-    void by(long deadline, Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
+    void byDeadline(long deadline, Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
         if (history.endedAt() > deadline) {
             always(promise, holds, summary, evidence);
         } else {
@@ -82,7 +82,7 @@ final class Findings {
     }
 
     /** Adds to the number of checks, for a caller that covers many checks with one call of {@link #always}. */
-    void count(Promise promise, long count) {
+    void countChecks(Promise promise, long count) {
         checks.merge(promise, count, Long::sum);
     }
 
@@ -90,7 +90,7 @@ final class Findings {
         List<Violation> violations = new ArrayList<>();
         List<Verdict.Tally> tallies = new ArrayList<>();
         for (Promise promise : Promise.values()) {
-            List<Found> own =
+            List<FailedCheck> own =
                     found.stream().filter(each -> each.promise() == promise).toList();
             tallies.add(new Verdict.Tally(promise, promise.text(), checks.getOrDefault(promise, 0L), own.size()));
             own.stream()
@@ -101,7 +101,7 @@ final class Findings {
         return new Verdict(violations, tallies, pending);
     }
 
-    private List<Violation.Step> steps(Found violation) {
+    private List<Violation.Step> steps(FailedCheck violation) {
         Set<String> nodes = violation.evidence().stream().map(Event::node).collect(Collectors.toSet());
         long from = violation.from();
         long to = violation.to();

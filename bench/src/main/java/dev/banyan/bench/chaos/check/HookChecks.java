@@ -42,7 +42,7 @@ final class HookChecks {
         for (Event<HookRan> run : runs) {
             HookRan hook = run.fact();
             Event<HookRan> before = last.put(hook.name(), run);
-            if (before != null && order.write(hook.name(), hook.version()).isPresent()) {
+            if (before != null && order.findWrite(hook.name(), hook.version()).isPresent()) {
                 findings.always(
                         Promise.H2,
                         !order.precedes(
@@ -58,13 +58,13 @@ final class HookChecks {
 
     private void checkHookRan(Event<Read> read, Optional<Event<HookRan>> lastRun) {
         int version = read.fact().copy().version();
-        Optional<Event<Write>> write = order.write(read.fact().name(), version);
+        Optional<Event<Write>> write = order.findWrite(read.fact().name(), version);
         // Skip nodes that could not record the pending hook: they report it as failed, and the operator must send
         // again.
         if (write.isEmpty()
                 || history.corrupted(read.node(), "state/hooks/", write.get().start(), read.end())
                 || (!write.get().fact().result().succeeded()
-                        && history.had(
+                        && history.hadFault(
                                 FaultKind.DISK_FULL, read.node(), write.get().start(), read.end()))) {
             return;
         }

@@ -49,13 +49,13 @@ final class LeakChecks {
         long late = median(samples.subList(samples.size() - quarter, samples.size()), resource);
         findings.always(
                 Promise.R1,
-                late - early <= Math.max(noise(resource), early * GROWTH_PERCENT_MAX / 100),
+                late - early <= Math.max(toleratedGrowth(resource), early * GROWTH_PERCENT_MAX / 100),
                 () -> resource + " of " + node + " grew from " + early + " to " + late,
                 samples.get(0),
                 samples.get(samples.size() - 1));
     }
 
-    private static long noise(Resource resource) {
+    private static long toleratedGrowth(Resource resource) {
         return switch (resource) {
             case HEAP_BYTES -> 2 * MIB;
             case DIRECT_BYTES -> 4 * MIB;

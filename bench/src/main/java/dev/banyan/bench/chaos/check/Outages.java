@@ -83,19 +83,21 @@ final class Outages {
     }
 
     /** Returns whether a fault can have delayed traffic between two nodes in an interval, even if only at a relay. */
-    boolean disturbed(String one, String other, long from, long to) {
+    boolean mayBeDelayed(String one, String other, long from, long to) {
         return disturbances(one, other).stream().anyMatch(span -> span.from() <= to && span.to() >= from);
     }
 
     /** Returns whether a fault stopped, slowed or separated the two nodes themselves in an interval. */
-    boolean separated(String one, String other, long from, long to) {
-        return separatedFor(Duration.ZERO, one, other, from, to);
+    boolean directlyAffected(String one, String other, long from, long to) {
+        return directlyAffectedFor(Duration.ZERO, one, other, from, to);
     }
 
-    /** As {@link #separated}, but the outage must last {@code minimum}. Outages with no time for a repair between them are merged. */
-    boolean separatedFor(Duration minimum, String one, String other, long from, long to) {
+    /** As {@link #directlyAffected}, but the outage must last {@code minimum}. Outages with no time for a repair between them are merged. */
+    boolean directlyAffectedFor(Duration minimum, String one, String other, long from, long to) {
         Set<String> ends = ends(one, other);
-        return merged(outages.stream().filter(outage -> outage.affects(ends)).map(outage -> withRepair(outage.span())))
+        return merged(outages.stream()
+                        .filter(outage -> outage.affects(ends))
+                        .map(outage -> plusRepairTime(outage.span())))
                 .stream()
                 .anyMatch(span -> span.from() <= to
                         && span.to() >= from
@@ -114,14 +116,14 @@ final class Outages {
                                 ? Stream.of(outage.span())
                                 : Stream.of(outage.span().from(), outage.span().to())
                                         .map(at -> new Span(at, at)))
-                        .map(Outages::withRepair)));
+                        .map(Outages::plusRepairTime)));
     }
 
     private static Set<String> ends(String one, String other) {
         return Set.copyOf(List.of(one, other));
     }
 
-    private static Span withRepair(Span span) {
+    private static Span plusRepairTime(Span span) {
         return new Span(span.from(), span.to() + REPAIR_MILLIS);
     }
 

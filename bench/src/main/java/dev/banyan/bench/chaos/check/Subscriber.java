@@ -30,7 +30,7 @@ final class Subscriber {
         this.opened = opened;
     }
 
-    static List<Subscriber> of(History history) {
+    static List<Subscriber> allIn(History history) {
         Map<Long, Subscriber> byId = new LinkedHashMap<>();
         history.all(Opened.class).forEach(event -> byId.put(event.fact().id(), new Subscriber(event)));
         for (Event<Delivered> event : history.all(Delivered.class)) {
@@ -78,7 +78,7 @@ final class Subscriber {
     }
 
     /** Returns a gap that contains the message {@code number} of a publisher whose ID matches. */
-    Optional<Event<Gap>> gap(Predicate<String> publisher, long number) {
+    Optional<Event<Gap>> findGap(Predicate<String> publisher, long number) {
         return gaps.stream()
                 .filter(gap -> gap.fact().from() <= number
                         && number <= gap.fact().to()
@@ -93,7 +93,7 @@ final class Subscriber {
                 .findFirst();
     }
 
-    boolean replayed() {
+    boolean finishedReplay() {
         return notice(Signal.REPLAYED, 0).isPresent();
     }
 

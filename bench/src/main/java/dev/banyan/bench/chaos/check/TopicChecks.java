@@ -36,18 +36,18 @@ final class TopicChecks {
     private final History history;
     private final Findings findings;
     private final List<Subscriber> subscribers;
-    private final Map<Long, String> publishers = new HashMap<>();
-    private final Set<String> identified;
+    private final Map<Long, String> publisherByBatch = new HashMap<>();
+    private final Set<String> knownPublishers;
     private final Outages outages;
 
     TopicChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
-        subscribers = Subscriber.of(history);
+        subscribers = Subscriber.allIn(history);
         history.all(Delivered.class)
                 .forEach(event ->
-                        publishers.put(event.fact().batch(), event.fact().publisher()));
-        identified = new HashSet<>(publishers.values());
+                        publisherByBatch.put(event.fact().batch(), event.fact().publisher()));
+        knownPublishers = new HashSet<>(publisherByBatch.values());
         outages = new Outages(history);
     }
 
@@ -97,7 +97,7 @@ final class TopicChecks {
                         Promise.T2,
                         LongStream.range(before.fact().number() + 1, message.number())
                                         .allMatch(number -> subscriber
-                                                .gap(message.publisher()::equals, number)
+                                                .findGap(message.publisher()::equals, number)
                                                 .isPresent())
                                 || subscriber
                                         .notice(Signal.INTERRUPTED, before.start())
@@ -128,14 +128,14 @@ final class TopicChecks {
         }
         long noticeDue = batch.end() + NOTICE_DELAY_MAX.toMillis();
         Optional<Event<Gap>> gap =
-                subscriber.gap(publisherOf(batch), batch.fact().firstNumber() + index);
+                subscriber.findGap(publisherOf(batch), batch.fact().firstNumber() + index);
         if (gap.isPresent()) {
             long until = Math.min(due, gap.get().end());
             findings.always(
                     Promise.T2,
                     mayBeLost(batch, subscriber, until)
                             || (isSlow(gap.get())
-                                    && outages.separated(batch.node(), subscriber.node(), batch.start(), until)),
+                                    && outages.directlyAffected(batch.node(), subscriber.node(), batch.start(), until)),
                     summary.apply("became a gap that no fault explains"),
                     batch,
                     gap.get());
@@ -170,7 +170,7 @@ final class TopicChecks {
     /** Whether a fault explains the loss of the batch: the publisher's node stopped, or there was a long outage. */
     private boolean mayBeLost(Event<Published> batch, Subscriber subscriber, long until) {
         return history.stopped(batch.node(), batch.start(), until)
-                || outages.separatedFor(
+                || outages.directlyAffectedFor(
                         LONG_OUTAGE,
                         batch.node(),
                         subscriber.node(),
@@ -184,7 +184,7 @@ final class TopicChecks {
         return closedAt <= due(batch, subscriber)
                 && closedAt >= batch.start() - IN_TRANSIT_MAX.toMillis()
                 // A core node that rejoins its cluster also ends its subscriptions.
-                && outages.disturbed(
+                && outages.mayBeDelayed(
                         subscriber.node(), subscriber.node(), closedAt - IN_TRANSIT_MAX.toMillis(), closedAt);
     }
 
@@ -200,7 +200,7 @@ final class TopicChecks {
                 .filter(subscriber -> subscriber.opened().start() <= batch.end())
                 .filter(subscriber -> subscriber.received(message)
                         || subscriber
-                                .gap(publisherOf(batch), number)
+                                .findGap(publisherOf(batch), number)
                                 .filter(TopicChecks::isSlow)
                                 .isPresent()
                         || (!subscriber.readyBefore(batch.start()) && subscriber.closedAt() >= batch.start())
@@ -220,7 +220,7 @@ final class TopicChecks {
     private void checkStored(Event<Published> batch, Message message, List<Subscriber> all) {
         Optional<Subscriber> replay = all.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
-                .reduce((earlier, later) -> later.replayed() || !earlier.replayed() ? later : earlier);
+                .reduce((earlier, later) -> later.finishedReplay() || !earlier.finishedReplay() ? later : earlier);
         findings.eventually(
                 Promise.T4,
                 replay.isPresent() && replay.get().received(message),
@@ -245,10 +245,10 @@ final class TopicChecks {
      * the batch's node matches. If such a batch starts at number 1, its publisher was new, so only unknown IDs match.
      */
     private Predicate<String> publisherOf(Event<Published> batch) {
-        String known = publishers.get(batch.fact().batch());
+        String known = publisherByBatch.get(batch.fact().batch());
         return known != null
                 ? known::equals
                 : publisher -> publisher.startsWith(batch.node() + "#")
-                        && (batch.fact().firstNumber() > 1 || !identified.contains(publisher));
+                        && (batch.fact().firstNumber() > 1 || !knownPublishers.contains(publisher));
     }
 }

@@ -101,7 +101,7 @@ final class VersionChecks {
         for (int i = 1; i < events.size() && !consumed.containsKey(replica); i++) {
             Event<Held> before = events.get(i - 1);
             Event<Held> after = events.get(i);
-            Optional<Event<Write>> write = order.write(replica.name(), version(before));
+            Optional<Event<Write>> write = order.findWrite(replica.name(), version(before));
             if (write.isEmpty() || version(before) == version(after)) {
                 continue;
             }
@@ -157,7 +157,7 @@ final class VersionChecks {
     private void checkArrival(Event<Write> send, String member) {
         String name = send.fact().name();
         long due = due(send, member);
-        findings.by(
+        findings.byDeadline(
                 due,
                 Promise.F5,
                 heldAt(new Replica(member, name)).stream()
@@ -171,7 +171,7 @@ final class VersionChecks {
                                                 || later.fact().result().code() == Result.UNKNOWN)
                                         && later.start() > send.start()
                                         && later.start() <= due)
-                        || cannotStore(send, member),
+                        || mayHaveFailedToStore(send, member),
                 () -> member + " did not receive " + name + " v" + send.fact().version() + " in time",
                 send);
     }
@@ -181,10 +181,10 @@ final class VersionChecks {
     }
 
     /** Whether a full disk or a corrupted partial copy may have failed the transfer. The recipient then does not retry. */
-    private boolean cannotStore(Event<Write> send, String member) {
+    private boolean mayHaveFailedToStore(Event<Write> send, String member) {
         long due = due(send, member);
         return !send.fact().confirmed().contains(member)
-                && (history.had(FaultKind.DISK_FULL, member, send.start(), due)
+                && (history.hadFault(FaultKind.DISK_FULL, member, send.start(), due)
                         || history.corrupted(member, "received/." + send.fact().name() + ".", send.start(), due));
     }
 
@@ -201,7 +201,9 @@ final class VersionChecks {
         for (String member : history.nodes()) {
             Replica replica = new Replica(member, write.fact().name());
             if (!image
-                    && (member.equals(write.node()) || consumed.containsKey(replica) || cannotStore(write, member))) {
+                    && (member.equals(write.node())
+                            || consumed.containsKey(replica)
+                            || mayHaveFailedToStore(write, member))) {
                 continue;
             }
             List<Event<Held>> events = heldAt(replica);
@@ -221,7 +223,7 @@ final class VersionChecks {
 
     /** Whether the pusher's files were corrupted, and no other member has ever served the image. */
     private boolean mayHaveNoIntactCopy(Event<Write> push) {
-        return history.had(FaultKind.CORRUPT, push.node(), push.start(), Long.MAX_VALUE)
+        return history.hadFault(FaultKind.CORRUPT, push.node(), push.start(), Long.MAX_VALUE)
                 && history.nodes().stream()
                         .filter(member -> !member.equals(push.node()))
                         .flatMap(

@@ -98,9 +98,9 @@ final class WaveChecks {
         Event<Operation> command = cause.get();
         List<String> batch = active.keySet().stream()
                 .filter(member -> step.equals(active.get(member))
-                        && !outages.separated(command.node(), member, command.start(), event.end()))
+                        && !outages.directlyAffected(command.node(), member, command.start(), event.end()))
                 .toList();
-        int limit = limit(command, step);
+        int limit = batchLimit(command, step);
         findings.always(
                 Promise.D4,
                 batch.size() <= limit,
@@ -110,7 +110,7 @@ final class WaveChecks {
     }
 
     /** Returns the batch limit. Outside the version's own rollout, the member may use the limit of any later deployment too. */
-    private int limit(Event<Operation> command, Switched step) {
+    private int batchLimit(Event<Operation> command, Switched step) {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();
         }

@@ -26,7 +26,7 @@ final class WriteOrder {
                 .orElse(Long.MAX_VALUE);
     }
 
-    Optional<Event<Write>> write(String name, int version) {
+    Optional<Event<Write>> findWrite(String name, int version) {
         return Optional.ofNullable(writes.get(new Key(name, version)));
     }
 

@@ -52,7 +52,7 @@ public final class Cluster {
     private static final int NODES_FOR_THREE_BEHIND_NAT = 8;
 
     /** With their default limits, a node's tables of ended work grow for hours, which would look like a leak. */
-    private static final List<String> SMALL_TABLES = List.of(
+    private static final List<String> SMALL_TABLE_SETTINGS = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
     private final List<String> topicRules = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class Cluster {
     private final Node.Environment environment;
     private final HookScript hooks;
     private final List<Node> nodes = new ArrayList<>();
-    private final List<Node> branch;
+    private final List<Node> natNodes;
     private volatile Build build;
     private volatile Optional<Node> guest = Optional.empty();
 
@@ -91,20 +91,20 @@ public final class Cluster {
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
             nodes.add(createNode("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
         }
-        int behindNat = natObstacle(testbed).isPresent() ? 0 : nodes.size() < NODES_FOR_THREE_BEHIND_NAT ? 2 : 3;
-        branch = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
+        int behindNat = whyNoNat(testbed).isPresent() ? 0 : nodes.size() < NODES_FOR_THREE_BEHIND_NAT ? 2 : 3;
+        natNodes = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
     }
 
     /** Returns why a run has no site behind NAT; empty if it has one. */
-    public static Optional<String> natObstacle(Testbed testbed) {
+    public static Optional<String> whyNoNat(Testbed testbed) {
         return testbed.isolated()
                 ? Optional.empty()
                 : Optional.of("the nodes run on loopback; it requires root and a network, disk or clock fault");
     }
 
-    /** Returns the edge nodes that are behind NAT throughout the run; empty if {@link #natObstacle} gives a reason. */
-    public List<Node> branch() {
-        return branch;
+    /** Returns the edge nodes that are behind NAT throughout the run; empty if {@link #whyNoNat} gives a reason. */
+    public List<Node> natNodes() {
+        return natNodes;
     }
 
     private Node createNode(String name, Host host, boolean fileSystem) throws IOException {
@@ -116,7 +116,7 @@ public final class Cluster {
         return List.copyOf(nodes);
     }
 
-    public List<Node> withGuest() {
+    public List<Node> nodesAndGuest() {
         return Stream.concat(nodes.stream(), guest.stream()).toList();
     }
 
@@ -152,7 +152,7 @@ public final class Cluster {
         return hooks.stepLog();
     }
 
-    /** Returns whether {@link Node#offsetClock} has an effect. */
+    /** Returns whether {@link Node#setClockOffset} has an effect. */
     public boolean hasOwnClocks() {
         return testbed.clockLibrary() != null;
     }
@@ -171,7 +171,7 @@ public final class Cluster {
     }
 
     /** Sets the build with which future guests join. */
-    public void enrolWith(Build next) {
+    public void setGuestBuild(Build next) {
         build = next;
     }
 
@@ -187,8 +187,8 @@ public final class Cluster {
      */
     public void setUp() throws IOException {
         hooks.write();
-        if (!branch.isEmpty()) {
-            List<Host> inside = branch.stream().map(Node::host).toList();
+        if (!natNodes.isEmpty()) {
+            List<Host> inside = natNodes.stream().map(Node::host).toList();
             Firewall.installNat(
                     inside,
                     hosts().stream().filter(host -> !inside.contains(host)).toList(),
@@ -196,19 +196,20 @@ public final class Cluster {
         }
         List<String> init = new ArrayList<>(List.of("init"));
         writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
-        install(issuer(), init);
+        enrolAndStart(issuer(), init);
         int cores = coreCount();
         for (List<Node> role : List.of(nodes.subList(1, cores), nodes.subList(cores, nodes.size()))) {
             Reply token = token(role, role.contains(nodes.get(1)));
-            require(issuer(), "token create", token);
+            requireSuccess(issuer(), "token create", token);
             Parallel.forEach(
-                    role, node -> install(node, List.of("join", token.output().strip())));
+                    role,
+                    node -> enrolAndStart(node, List.of("join", token.output().strip())));
         }
     }
 
-    private void install(Node node, List<String> command) throws IOException {
-        require(node, command.get(0), enrol(node, command, List.of(ALL, stage(node))));
-        Files.writeString(node.launcher().config(), settings(node), StandardOpenOption.APPEND);
+    private void enrolAndStart(Node node, List<String> command) throws IOException {
+        requireSuccess(node, command.get(0), enrol(node, command, List.of(ALL, stage(node))));
+        Files.writeString(node.launcher().configFile(), settings(node), StandardOpenOption.APPEND);
         node.disk().sync();
         node.start();
         if (!node.serving()) {
@@ -217,7 +218,7 @@ public final class Cluster {
         }
     }
 
-    private static void require(Node node, String command, Reply reply) {
+    private static void requireSuccess(Node node, String command, Reply reply) {
         if (!reply.result().succeeded()) {
             throw new BenchException("'banyan " + command + "' on " + node.name() + " " + reply.result());
         }
@@ -235,7 +236,7 @@ public final class Cluster {
     private Reply enrol(Node node, List<String> command, List<String> labels) {
         Host host = node.host();
         List<String> all = new ArrayList<>();
-        if (!branch.contains(node)) {
+        if (!natNodes.contains(node)) {
             all.add("site=site-" + siteOf(hosts().indexOf(host)));
         }
         all.addAll(labels);
@@ -255,7 +256,7 @@ public final class Cluster {
                         + JsonTrees.tree(writers().stream().map(Node::name).toList())));
         lines.addAll(hooks.settings(node));
         if (smallTables) {
-            lines.addAll(SMALL_TABLES);
+            lines.addAll(SMALL_TABLE_SETTINGS);
         }
         if (writers().contains(node)) {
             lines.add("banyan.topic.durable = " + JsonTrees.tree(List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)));
@@ -299,14 +300,14 @@ public final class Cluster {
         Reply joined = enrol(node, List.of("join", token.output().strip(), "--timeout", "20s"), List.of("role=guest"));
         if (joined.result().succeeded()) {
             Files.writeString(
-                    node.launcher().config(),
+                    node.launcher().configFile(),
                     "banyan.admin.port = " + node.host().adminPort() + "\n" + String.join("\n", topicRules) + "\n",
                     StandardOpenOption.APPEND);
         }
         return joined;
     }
 
-    public void dismiss(Node node) {
+    public void killGuest(Node node) {
         node.kill();
         guest = Optional.empty();
     }

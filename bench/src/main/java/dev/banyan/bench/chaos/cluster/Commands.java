@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs one node's CLI commands as child processes. They are killed when the run ends, and when the node loses power. Thread-safe. */
 final class Commands {
-    private static final int KILLED = 128 + 9;
+    private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
     private final Path scratch;
     private final Set<ChildProcess> running = ConcurrentHashMap.newKeySet();
@@ -38,12 +38,12 @@ final class Commands {
             running.add(process);
             try {
                 if (!process.awaitExit(timeout)) {
-                    return Reply.unknown("still running after " + timeout.toSeconds() + " s: " + text(err));
+                    return Reply.unknown("still running after " + timeout.toSeconds() + " s: " + readText(err));
                 }
                 int code = process.exitValue();
-                return code == KILLED
+                return code == SIGKILL_EXIT_CODE
                         ? Reply.unknown("killed")
-                        : new Reply(new Result(code, code == 0 ? "" : text(err)), text(out));
+                        : new Reply(new Result(code, code == 0 ? "" : readText(err)), readText(out));
             } finally {
                 process.kill();
                 running.remove(process);
@@ -55,7 +55,7 @@ final class Commands {
         }
     }
 
-    private static String text(Path file) throws IOException {
+    private static String readText(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 

@@ -23,7 +23,7 @@ public final class Disk {
     private static final long SIZE_BYTES = 2L << 30;
 
     /** Without these options, ext4 syncs a file that is renamed, and its journal every 5 s, which hides a missing sync. */
-    private static final String OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
+    private static final String MOUNT_OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
 
     /** Without this guard, a script would act on the machine's own file system if the mount had gone. */
     private static final String REQUIRE_MOUNTED = "mountpoint \"$1\" || exit; ";
@@ -71,7 +71,7 @@ public final class Disk {
     }
 
     /** Runs {@code access} while the disk is mounted. A simulated power loss waits for it, and vice versa. */
-    public <T> T use(Access<T> access) throws IOException {
+    public <T> T whileMounted(Access<T> access) throws IOException {
         mountLock.lock();
         try {
             return access.run();
@@ -86,7 +86,7 @@ public final class Disk {
     }
 
     /** Undoes {@link #fill}. */
-    public void free() {
+    public void unfill() {
         try {
             Files.deleteIfExists(root.resolve("ballast"));
         } catch (IOException e) {
@@ -120,6 +120,6 @@ public final class Disk {
     }
 
     private void mount() {
-        Shell.run("mount", "-o", OPTIONS, image.toString(), root.toString());
+        Shell.run("mount", "-o", MOUNT_OPTIONS, image.toString(), root.toString());
     }
 }

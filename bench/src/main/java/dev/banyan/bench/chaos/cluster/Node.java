@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node under test: its host, disk and {@code banyan node} process. Thread-safe, but a thread that starts, stops or signals
- * the process must hold {@link #control()}.
+ * the process must hold {@link #processLock()}.
  */
 public final class Node {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
@@ -39,7 +39,7 @@ public final class Node {
     private final Environment environment;
     private final AdminClient admin;
     private final Commands commands;
-    private final Lock control = new ReentrantLock();
+    private final Lock processLock = new ReentrantLock();
     private final AtomicReference<@Nullable ChildProcess> process = new AtomicReference<>();
     private volatile Build build;
     private volatile boolean serving;
@@ -83,8 +83,8 @@ public final class Node {
     }
 
     /** Returns the lock to hold while starting, stopping or signalling the process. */
-    public Lock control() {
-        return control;
+    public Lock processLock() {
+        return processLock;
     }
 
     /** Returns the directory that {@code init} or {@code join} has set up. */
@@ -92,8 +92,8 @@ public final class Node {
         return disk.root().resolve("banyan");
     }
 
-    public Path received() {
-        return launcher().received();
+    public Path receiveDirectory() {
+        return launcher().receivedDirectory();
     }
 
     NodeLauncher launcher() {
@@ -159,7 +159,7 @@ public final class Node {
             kill(Cause.UNEXPECTED);
         }
         ProcessBuilder builder = launcher()
-                .builder(build.nodeOptions())
+                .processBuilder(build.nodeOptions())
                 .directory(environment.scratch().toFile());
         try {
             builder.environment().putAll(clockVariables());
@@ -190,7 +190,7 @@ public final class Node {
             return;
         }
         long start = environment.recorder().now();
-        end(start, running.terminate(STOP_TIMEOUT) ? Cause.SIGTERM : Cause.UNEXPECTED);
+        killAndRecord(start, running.terminate(STOP_TIMEOUT) ? Cause.SIGTERM : Cause.UNEXPECTED);
     }
 
     /** Sends SIGKILL, and waits for the exit. */
@@ -207,15 +207,15 @@ public final class Node {
         commands.killAll();
         disk.losePower(() -> {
             commands.killAll();
-            end(start, cause);
+            killAndRecord(start, cause);
         });
     }
 
     private void kill(Cause cause) {
-        end(environment.recorder().now(), cause);
+        killAndRecord(environment.recorder().now(), cause);
     }
 
-    private void end(long start, Cause cause) {
+    private void killAndRecord(long start, Cause cause) {
         serving = false;
         ChildProcess running = process.getAndSet(null);
         if (running == null) {
@@ -250,7 +250,7 @@ public final class Node {
     }
 
     /** Sets the difference between the node's wall clock and the real one. It takes effect within a second. */
-    public void offsetClock(Duration offset) throws IOException {
+    public void setClockOffset(Duration offset) throws IOException {
         Path next = Files.writeString(
                 environment.scratch().resolve(name + ".clock.new"),
                 String.format(Locale.ROOT, "%+d%n", offset.toSeconds()));
@@ -267,7 +267,7 @@ public final class Node {
             return Map.of();
         }
         if (!Files.exists(clockFile())) {
-            offsetClock(Duration.ZERO);
+            setClockOffset(Duration.ZERO);
         }
         return Map.of(
                 "LD_PRELOAD", library,

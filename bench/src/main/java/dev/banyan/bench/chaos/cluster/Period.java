@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A phase of a run, such as that of the faults. Ending it wakes the threads that wait in {@link #continuesAfter}. Thread-safe. */
+/** A phase of a run, such as that of the faults. Ending it wakes the threads that wait in {@link #sleepUnlessEnded}. Thread-safe. */
 public final class Period {
     private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -18,7 +18,7 @@ public final class Period {
     }
 
     /** Waits for the given time, or until the period ends. Returns false if it has ended. */
-    public boolean continuesAfter(Duration time) {
+    public boolean sleepUnlessEnded(Duration time) {
         try {
             return !ended.await(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ public final class StoredFiles {
     private StoredFiles() {}
 
     /** Returns the regular files below a directory. Links are not followed, and files that vanish are skipped. */
-    public static Map<Path, BasicFileAttributes> below(Path directory) throws IOException {
+    public static Map<Path, BasicFileAttributes> listRecursively(Path directory) throws IOException {
         Map<Path, BasicFileAttributes> files = new TreeMap<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override

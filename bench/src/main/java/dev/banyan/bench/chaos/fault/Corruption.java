@@ -81,7 +81,7 @@ final class Corruption {
         for (Node node : nodes) {
             count += whileSuspended(node, () -> damage(node));
         }
-        return count + " files, and " + whileSuspended(store, () -> flipMessages(store)) + " messages on "
+        return count + " files, and " + whileSuspended(store, () -> damageMessages(store)) + " messages on "
                 + store.name();
     }
 
@@ -90,7 +90,7 @@ final class Corruption {
         long start = recorder.now();
         node.signal("STOP");
         try {
-            return node.disk().use(damage);
+            return node.disk().whileMounted(damage);
         } finally {
             node.signal("CONT");
             if (recorder.now() - start >= PAUSE_MILLIS_MIN) {
@@ -102,9 +102,9 @@ final class Corruption {
         }
     }
 
-    private int flipMessages(Node store) throws IOException {
+    private int damageMessages(Node store) throws IOException {
         int count = 0;
-        for (Path file : StoredFiles.below(store.directory()).keySet()) {
+        for (Path file : StoredFiles.listRecursively(store.directory()).keySet()) {
             if (file.endsWith("messages.db")) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                     byte[] bytes = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
@@ -124,8 +124,9 @@ final class Corruption {
 
     /** Returns whether a node has stored at least this many bytes of a file that it is still receiving. */
     static boolean hasPartialCopy(Node node, long bytes) {
-        File[] copies =
-                node.received().toFile().listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);
+        File[] copies = node.receiveDirectory()
+                .toFile()
+                .listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);
         return copies != null && copies.length > 0;
     }
 
@@ -136,7 +137,7 @@ final class Corruption {
     private int damage(Node node) throws IOException {
         List<Candidate> candidates = new ArrayList<>();
         for (Map.Entry<Path, BasicFileAttributes> file :
-                StoredFiles.below(node.directory()).entrySet()) {
+                StoredFiles.listRecursively(node.directory()).entrySet()) {
             if (!SPARED.matcher(node.directory().relativize(file.getKey()).toString())
                     .matches()) {
                 candidates.add(new Candidate(file.getKey(), file.getValue(), changedMillis(file.getKey())));
@@ -149,7 +150,7 @@ final class Corruption {
         for (Candidate candidate : candidates) {
             int rank = candidate.attributes().size() >= CONTENT_BYTES_MIN ? content++ : metadata++;
             if (isPartialCopy(candidate.file()) || random.nextInt(rank < NEW_FILES_MAX ? 2 : OLD_ONE_IN) == 0) {
-                count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
+                count += flipRandomBit(node, candidate.file(), candidate.attributes()) ? 1 : 0;
             }
         }
         return count;
@@ -164,7 +165,7 @@ final class Corruption {
         }
     }
 
-    private boolean flip(Node node, Path file, BasicFileAttributes attributes) throws IOException {
+    private boolean flipRandomBit(Node node, Path file, BasicFileAttributes attributes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             byte[] data = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
             Matcher label = LABEL.matcher(

@@ -28,7 +28,7 @@ public final class FaultInjector {
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
 
     /** A power loss waits for a partial copy of this size, because recipients write the bytes beyond 16 MiB with direct I/O. */
-    private static final long DIRECT_COPY_BYTES = 18 << 20;
+    private static final long DIRECT_IO_COPY_BYTES = 18 << 20;
 
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -51,16 +51,16 @@ public final class FaultInjector {
     /** Injects faults one after the other until the period ends. Returns once the last one is repaired. */
     public void run(List<PlannedFault> faults) throws IOException {
         for (PlannedFault fault : faults) {
-            if (!period.continuesAfter(fault.delay())) {
+            if (!period.sleepUnlessEnded(fault.delay())) {
                 return;
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
             // A full disk may restart its node, so that fault must not overlap with a fault of the process.
-            boolean exclusive = !fault.kind().isNetwork()
+            boolean exclusive = !fault.kind().dropsPackets()
                     && fault.kind() != FaultKind.SLOW_LINK
                     && fault.kind() != FaultKind.CLOCK_JUMP;
             List<Node> locked = exclusive ? nodes : List.of();
-            locked.forEach(node -> node.control().lock());
+            locked.forEach(node -> node.processLock().lock());
             try {
                 long start = recorder.now();
                 String detail = inject(fault, nodes, new Random(fault.seed()));
@@ -70,7 +70,7 @@ public final class FaultInjector {
                         new Incident.Fault(
                                 fault.kind(), nodes.stream().map(Node::name).toList(), detail));
             } finally {
-                locked.forEach(node -> node.control().unlock());
+                locked.forEach(node -> node.processLock().unlock());
             }
         }
     }
@@ -116,7 +116,7 @@ public final class FaultInjector {
     private boolean awaitPartialCopy(List<Node> nodes, long bytes) {
         long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
         while (nodes.stream().noneMatch(node -> Corruption.hasPartialCopy(node, bytes))) {
-            if (recorder.now() >= deadline || !period.continuesAfter(POLL)) {
+            if (recorder.now() >= deadline || !period.sleepUnlessEnded(POLL)) {
                 return false;
             }
         }
@@ -128,7 +128,7 @@ public final class FaultInjector {
     }
 
     private String losePower(List<Node> nodes, Duration length, Random random) throws IOException {
-        String moment = awaitPartialCopy(nodes, DIRECT_COPY_BYTES) ? ", during a large file" : "";
+        String moment = awaitPartialCopy(nodes, DIRECT_IO_COPY_BYTES) ? ", during a large file" : "";
         // Suspend all nodes before the first disk shuts down, so that no node can react to another's failure.
         Parallel.forEach(nodes, node -> node.signal("STOP"));
         return restart(nodes, length, random, Node::losePower, "unsynced writes are lost" + moment);
@@ -144,14 +144,14 @@ public final class FaultInjector {
             String damage = new Corruption(recorder, random).damage(List.of(victim), cluster.issuer());
             recorder.add(start, "", new Incident.Fault(FaultKind.CORRUPT, List.of(victim.name()), damage));
         }
-        hold(length);
+        letFaultLast(length);
         Parallel.forEach(nodes, Node::start);
         return detail;
     }
 
     private String pause(List<Node> nodes, Duration length) {
         nodes.forEach(node -> node.signal("STOP"));
-        hold(length);
+        letFaultLast(length);
         nodes.forEach(node -> node.signal("CONT"));
         return "";
     }
@@ -159,7 +159,7 @@ public final class FaultInjector {
     /** Suspends the processes most of the time, as a CPU quota does. This needs no control group, and so no root. */
     private String starve(List<Node> nodes, Duration length) {
         long end = recorder.now() + length.toMillis();
-        while (recorder.now() < end && period.continuesAfter(STARVED_RUN)) {
+        while (recorder.now() < end && period.sleepUnlessEnded(STARVED_RUN)) {
             pause(nodes, STARVED_WAIT);
         }
         return "";
@@ -173,14 +173,14 @@ public final class FaultInjector {
         if (bothWays) {
             outside.forEach(host -> Firewall.drop(host, inside, 100));
         }
-        hold(length);
+        letFaultLast(length);
         (bothWays ? cluster.hosts() : inside).forEach(Firewall::clear);
         return bothWays ? "cut off from the others" : "receive nothing from the others";
     }
 
     private String losePackets(List<Node> nodes, Duration length, int percent) {
         nodes.forEach(node -> Firewall.drop(node.host(), cluster.hosts(), percent));
-        hold(length);
+        letFaultLast(length);
         nodes.forEach(node -> Firewall.clear(node.host()));
         return percent + " % of incoming packets";
     }
@@ -189,7 +189,7 @@ public final class FaultInjector {
         for (Host host : cluster.hosts()) {
             Firewall.throttle(host, host.equals(slow) ? cluster.hosts() : List.of(slow), kilobitsPerSecond);
         }
-        hold(length);
+        letFaultLast(length);
         cluster.hosts().forEach(Firewall::unthrottle);
         return kilobitsPerSecond + " kbit/s";
     }
@@ -204,19 +204,19 @@ public final class FaultInjector {
         } else {
             node.disk().fill();
         }
-        hold(length);
-        node.disk().free();
+        letFaultLast(length);
+        node.disk().unfill();
         return restarts ? "the node starts on it" : "";
     }
 
     private String jumpClock(Node node, Duration length, Duration offset) throws IOException {
-        node.offsetClock(offset);
-        hold(length);
-        node.offsetClock(Duration.ZERO);
+        node.setClockOffset(offset);
+        letFaultLast(length);
+        node.setClockOffset(Duration.ZERO);
         return "by " + offset.toSeconds() + " s, and back";
     }
 
-    private void hold(Duration length) {
-        period.continuesAfter(length);
+    private void letFaultLast(Duration length) {
+        period.sleepUnlessEnded(length);
     }
 }

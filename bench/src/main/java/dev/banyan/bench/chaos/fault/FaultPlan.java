@@ -30,11 +30,11 @@ public final class FaultPlan {
     /** On average, one in this many pauses and partitions outlasts the minute after which the cluster removes a node. */
     private static final int LONG_ONE_IN = 8;
 
-    private static final Duration LONG = Duration.ofSeconds(75);
+    private static final Duration LONG_FAULT = Duration.ofSeconds(75);
     private static final int DELAY_SECONDS_MAX = 10;
 
     /** A shorter run may not complete its first round, so its first power loss or network fault is moved forward. */
-    private static final Duration FULL_ROUND = Duration.ofMinutes(3);
+    private static final Duration FULL_ROUND_TIME = Duration.ofMinutes(3);
 
     private final Random random;
     private final int nodes;
@@ -82,7 +82,7 @@ public final class FaultPlan {
     }
 
     private static boolean isEssential(FaultKind kind) {
-        return kind == FaultKind.POWER_LOSS || kind.isNetwork();
+        return kind == FaultKind.POWER_LOSS || kind.dropsPackets();
     }
 
     /** Returns the indexes of the nodes that are never restarted: alternately from the start and from the end, to cover both roles. */
@@ -103,7 +103,7 @@ public final class FaultPlan {
             if (planned == 0 && round.remove(FaultKind.CORRUPT)) {
                 round.add(Math.min(FAULTS_BEFORE_CORRUPTION, round.size()), FaultKind.CORRUPT);
             }
-            if (planned == 0 && duration.compareTo(FULL_ROUND) < 0) {
+            if (planned == 0 && duration.compareTo(FULL_ROUND_TIME) < 0) {
                 round.stream()
                         .filter(FaultPlan::isEssential)
                         .findFirst()
@@ -131,8 +131,8 @@ public final class FaultPlan {
             case CORRUPT -> Duration.ZERO;
             case KILL, POWER_LOSS, RESTART_ALL -> randomDuration(SHORT_SECONDS_MAX / 2);
             case PAUSE, PARTITION, ONE_WAY ->
-                random.nextInt(LONG_ONE_IN) == 0 && duration.compareTo(LONG.multipliedBy(4)) >= 0
-                        ? LONG
+                random.nextInt(LONG_ONE_IN) == 0 && duration.compareTo(LONG_FAULT.multipliedBy(4)) >= 0
+                        ? LONG_FAULT
                         : randomDuration(SHORT_SECONDS_MAX).plusSeconds(2);
             // Outlasts the time after which a source reports a disconnected member as gone.
             case SLOW_LINK -> randomDuration(SHORT_SECONDS_MAX).plusSeconds(SHORT_SECONDS_MAX);

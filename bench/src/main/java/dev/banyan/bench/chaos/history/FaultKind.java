@@ -25,7 +25,7 @@ public enum FaultKind {
     CLOCK_JUMP;
 
     /** Returns whether this is a network fault, which can disconnect nodes. A slow link does not count. */
-    public boolean isNetwork() {
+    public boolean dropsPackets() {
         return this == PARTITION || this == ONE_WAY || this == PACKET_LOSS;
     }
 

@@ -102,7 +102,7 @@ public final class History {
     }
 
     /** Returns whether a node had a fault of a kind in an interval. */
-    public boolean had(FaultKind kind, String node, long from, long to) {
+    public boolean hadFault(FaultKind kind, String node, long from, long to) {
         return any(
                 Incident.Fault.class,
                 fault ->

@@ -173,9 +173,9 @@ public sealed interface Operation extends Fact {
             List<Integer> members)
             implements Operation {
         /** The topics on which each batch is one request, so that a batch's duration is the latency of its acknowledgement. */
-        public static final List<String> LEDGER = List.of("ledger.debit", "ledger.credit");
+        public static final List<String> LEDGER_TOPICS = List.of("ledger.debit", "ledger.credit");
 
-        /** The topic pattern that matches the {@link #LEDGER} topics. */
+        /** The topic pattern that matches the {@link #LEDGER_TOPICS} topics. */
         public static final String LEDGER_PATTERN = "ledger.*";
 
         @Override

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class Recorder {
     private final long startNanos = System.nanoTime();
     private final List<Event<?>> events = new ArrayList<>();
-    private final Set<Feature> progressed = EnumSet.noneOf(Feature.class);
+    private final Set<Feature> succeededFeatures = EnumSet.noneOf(Feature.class);
     private final Consumer<Event<?>> listener;
 
     /** @param listener is called for one event at a time, on the thread that records it */
@@ -35,12 +35,12 @@ public final class Recorder {
         events.add(event);
         listener.accept(event);
         if (fact instanceof Operation operation && operation.result().succeeded()) {
-            progressed.add(operation.feature());
+            succeededFeatures.add(operation.feature());
         }
     }
 
-    public synchronized boolean hasProgressed(Feature feature) {
-        return progressed.contains(feature);
+    public synchronized boolean hasSucceeded(Feature feature) {
+        return succeededFeatures.contains(feature);
     }
 
     /** Returns the events so far, in the order of their ends. */

@@ -27,7 +27,7 @@ final class Administrator extends Workload {
 
     private int guests;
 
-    Administrator(Clients clients) {
+    Administrator(WorkloadContext clients) {
         super(clients, RETRY, Feature.JOIN, Feature.REVOKE);
     }
 
@@ -44,15 +44,15 @@ final class Administrator extends Workload {
         Period period = clients.faults();
         if (joined.result().succeeded()) {
             guest.start();
-            period.continuesAfter(OBSERVATION_TIME);
+            period.sleepUnlessEnded(OBSERVATION_TIME);
             // Retry even after the faults have ended, because every send fails until the lost guest is revoked.
             for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
                 Pause.of(RETRY);
             }
-            period.continuesAfter(OBSERVATION_TIME);
+            period.sleepUnlessEnded(OBSERVATION_TIME);
         }
-        cluster.dismiss(guest);
-        period.continuesAfter(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
+        cluster.killGuest(guest);
+        period.sleepUnlessEnded(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
     }
 
     private boolean revoke(Node guest) {
@@ -82,9 +82,9 @@ final class Administrator extends Workload {
         String problem = health.result().succeeded()
                 ? missingCores(cluster, node, status)
                 : health.result().toString();
-        List<String> branch = cluster.branch().stream().map(Node::name).toList();
+        List<String> branch = cluster.natNodes().stream().map(Node::name).toList();
         return new Observation.View(
-                problem.isEmpty() ? NatView.problem(members, branch, Cluster.PUBLIC_ADDRESS) : problem,
+                problem.isEmpty() ? NatCheck.problem(members, branch, Cluster.PUBLIC_ADDRESS) : problem,
                 status.path("place").path("root").asText(),
                 names(members),
                 names(node.get("/v1/revocations").json()));

@@ -29,7 +29,7 @@ record Content(String name, int bytes, boolean directory) {
     private static final int BROKEN_EVERY = 3;
 
     /** A size just above the minimum for which nodes make patches. */
-    static final int PATCHED_BYTES = 1_050 << 10;
+    static final int PATCHABLE_BYTES = 1_050 << 10;
 
     /** Recipients write a file of this size with direct I/O. Its versions share nothing, so that every byte is sent. */
     static final int DIRECT_BYTES = 28 << 20;
@@ -103,11 +103,11 @@ record Content(String name, int bytes, boolean directory) {
     }
 
     /** Compares bytes with the version of the file that they claim to be. */
-    Copy judge(byte[] data) {
-        return judge(data, "");
+    Copy verify(byte[] data) {
+        return verify(data, "");
     }
 
-    private Copy judge(byte[] data, String identity) {
+    private Copy verify(byte[] data, String identity) {
         int version = versionOf(data);
         return new Copy(
                 version,
@@ -119,7 +119,7 @@ record Content(String name, int bytes, boolean directory) {
         if (!directory) {
             try {
                 byte[] data = Files.readAllBytes(path);
-                return judge(data, StoredFiles.identity(path, data));
+                return verify(data, StoredFiles.identity(path, data));
             } catch (NoSuchFileException e) {
                 return Copy.NONE;
             }
@@ -142,7 +142,7 @@ record Content(String name, int bytes, boolean directory) {
         }
         Map<String, byte[]> expected = tree(version);
         TreeSet<String> found = new TreeSet<>();
-        StoredFiles.below(root)
+        StoredFiles.listRecursively(root)
                 .keySet()
                 .forEach(file -> found.add(root.relativize(file).toString()));
         if (!found.equals(expected.keySet())) {

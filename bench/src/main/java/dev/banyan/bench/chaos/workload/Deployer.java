@@ -20,25 +20,25 @@ import java.util.TreeMap;
 final class Deployer extends Workload {
     static final String NAME = "shop";
 
-    private static final Content SHOP = new Content(NAME, Content.PATCHED_BYTES / 3, true);
+    private static final Content SHOP = new Content(NAME, Content.PATCHABLE_BYTES / 3, true);
     private static final int SAME_SELECTOR_ONE_IN = 3;
     private static final List<Integer> BATCH_PERCENTS = List.of(50, 50, 100);
 
     /** Shortens the health checks, whose default durations would leave time for only a few rollouts in a run. */
-    private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
+    private static final List<String> HEALTH_OPTIONS = List.of("--min-healthy", "1s", "--health-timeout", "2s");
 
     private final Sources sources;
     private int version;
     private int selector;
     /** The number of successful deployments that no rollback has undone. */
-    private int stable;
+    private int stableVersions;
 
     private boolean everRolledBack;
 
     /** Whether the last deployment has been rolled back, which precludes another rollback. */
-    private boolean withdrawn;
+    private boolean lastRolledBack;
 
-    Deployer(Clients clients) {
+    Deployer(WorkloadContext clients) {
         super(clients, Duration.ofSeconds(4), Feature.DEPLOY, Feature.ROLLBACK);
         sources = new Sources(clients.cluster().scratch());
         clients.files().watch(SHOP);
@@ -46,11 +46,11 @@ final class Deployer extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.any(clients.writers());
+        Optional<Node> deployer = clients.anyServing(clients.writers());
         if (deployer.isEmpty()) {
             return;
         }
-        if (stable >= 2 && !withdrawn && (!everRolledBack || clients.oneIn(2))) {
+        if (stableVersions >= 2 && !lastRolledBack && (!everRolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
             // After the faults, keep the selector: the run awaits a rollback, which needs two versions with it.
@@ -73,12 +73,12 @@ final class Deployer extends Workload {
         Operation.Waves waves = new Operation.Waves(canaries, Math.max(1, targets.size() * percent / 100));
         List<String> words = new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
         words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
-        words.addAll(HEALTH_GATE);
+        words.addAll(HEALTH_OPTIONS);
         words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
         long start = clients.now();
         Reply reply = clients.command(deployer, words.toArray(String[]::new));
-        withdrawn = SHOP.broken(version) && reply.json().path("finished").asBoolean();
-        stable += reply.result().succeeded() ? 1 : 0;
+        lastRolledBack = SHOP.broken(version) && reply.json().path("finished").asBoolean();
+        stableVersions += reply.result().succeeded() ? 1 : 0;
         clients.record(
                 start,
                 deployer,
@@ -90,7 +90,7 @@ final class Deployer extends Workload {
                         waves,
                         SHOP.broken(version),
                         reply.result(),
-                        List.copyOf(current(reply).keySet())));
+                        List.copyOf(currentVersions(reply).keySet())));
         recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
@@ -98,21 +98,21 @@ final class Deployer extends Workload {
     private void rollBack(Node deployer) throws IOException {
         long start = clients.now();
         Reply reply = clients.command(deployer, "rollback", NAME, "--json");
-        stable--;
-        withdrawn = reply.result().succeeded();
+        stableVersions--;
+        lastRolledBack = reply.result().succeeded();
         everRolledBack |= reply.result().succeeded();
         clients.record(
                 start,
                 deployer,
                 new Operation.RolledBack(
-                        NAME, reply.result(), reply.json().path("succeeded").asBoolean(), current(reply)));
+                        NAME, reply.result(), reply.json().path("succeeded").asBoolean(), currentVersions(reply)));
         recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
 
-    private static Map<String, String> current(Reply report) {
+    private static Map<String, String> currentVersions(Reply report) {
         Map<String, String> versions = new TreeMap<>();
-        Clients.members(report, "CURRENT")
+        WorkloadContext.membersInState(report, "CURRENT")
                 .forEach(member -> versions.put(
                         member.path("name").asText(), member.path("version").asText()));
         return versions;

@@ -23,7 +23,7 @@ import java.util.Optional;
 final class Downloader extends Workload {
     private static final int BYTES = 600 << 10;
     private static final List<Content> FILES =
-            List.of(new Content("data-a", BYTES, false), new Content("data-b", Content.PATCHED_BYTES, false));
+            List.of(new Content("data-a", BYTES, false), new Content("data-b", Content.PATCHABLE_BYTES, false));
     private static final Content DAMAGED = new Content("damaged", BYTES / 4, false);
     private static final Content CACHED = new Content("kept", BYTES, false);
     private static final int CHANGE_ONE_IN = 20;
@@ -36,13 +36,13 @@ final class Downloader extends Workload {
     private final List<Node> holders = new ArrayList<>();
 
     /** Starts the origin, and has every node cache one file. */
-    Downloader(Clients clients) throws IOException {
+    Downloader(WorkloadContext clients) throws IOException {
         super(clients, Duration.ofSeconds(1), Feature.DOWNLOAD);
         origin = new Origin(clients.cluster().clientAddress());
-        FILES.forEach(this::change);
-        change(CACHED);
+        FILES.forEach(this::changeAtOrigin);
+        changeAtOrigin(CACHED);
         for (Node node : clients.nodes()) {
-            if (fetch(node, CACHED, Optional.of(digest(CACHED)), false).succeeded()) {
+            if (fetchByApi(node, CACHED, Optional.of(digest(CACHED)), false).succeeded()) {
                 holders.add(node);
             }
         }
@@ -52,24 +52,24 @@ final class Downloader extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> node = clients.any(clients.nodes());
+        Optional<Node> node = clients.anyServing(clients.nodes());
         if (node.isEmpty()) {
             return;
         }
         Content file = clients.oneIn(DAMAGED_ONE_IN) ? DAMAGED : clients.oneOf(FILES);
         if (file.equals(DAMAGED) || clients.oneIn(CHANGE_ONE_IN)) {
-            change(file);
+            changeAtOrigin(file);
         }
         Optional<String> digest =
                 file.equals(DAMAGED) || clients.oneIn(3) ? Optional.of(digest(file)) : Optional.empty();
         if (clients.oneIn(COMMAND_ONE_IN)) {
-            get(node.get(), file, digest);
+            getByCommand(node.get(), file, digest);
         } else {
-            fetch(node.get(), file, digest, false);
+            fetchByApi(node.get(), file, digest, false);
         }
     }
 
-    private void change(Content file) {
+    private void changeAtOrigin(Content file) {
         int version = versions.merge(file, 1, Integer::sum);
         byte[] data = file.file(version);
         if (file.equals(DAMAGED)) {
@@ -87,7 +87,7 @@ final class Downloader extends Workload {
     }
 
     /** @param stored whether the content must come from the node's own cache */
-    private Result fetch(Node node, Content file, Optional<String> digest, boolean stored) {
+    private Result fetchByApi(Node node, Content file, Optional<String> digest, boolean stored) {
         Map<String, Object> request = new HashMap<>(Map.of("url", origin.url(file.name())));
         digest.ifPresent(value -> request.put("digest", value));
         if (stored) {
@@ -106,7 +106,7 @@ final class Downloader extends Workload {
                 result = Result.failure("it came from " + from);
             } else {
                 result = Result.SUCCESS;
-                output = file.judge(response.body());
+                output = file.verify(response.body());
             }
         } catch (IOException e) {
             result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
@@ -116,7 +116,7 @@ final class Downloader extends Workload {
         return result;
     }
 
-    private void get(Node node, Content file, Optional<String> digest) throws IOException {
+    private void getByCommand(Node node, Content file, Optional<String> digest) throws IOException {
         Path target = clients.cluster().scratch().resolve("download");
         List<String> words = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
         digest.ifPresent(value -> words.addAll(List.of("--digest", value)));
@@ -131,9 +131,9 @@ final class Downloader extends Workload {
     void finish() throws IOException {
         for (Node node : clients.nodes()) {
             if (holders.contains(node) && !mayBeEvicted()) {
-                fetch(node, CACHED, Optional.of(digest(CACHED)), true);
+                fetchByApi(node, CACHED, Optional.of(digest(CACHED)), true);
             }
-            fetch(node, FILES.get(0), Optional.empty(), false);
+            fetchByApi(node, FILES.get(0), Optional.empty(), false);
         }
     }
 

@@ -26,21 +26,21 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ImagePusher extends Workload {
     private static final String NAME = "image";
 
-    private static final Content BASE = new Content("base-layer", 100 << 10, false);
-    private static final Content TOP = new Content("top-layer", Content.PATCHED_BYTES, false);
+    private static final Content BASE_LAYER = new Content("base-layer", 100 << 10, false);
+    private static final Content TOP_LAYER = new Content("top-layer", Content.PATCHABLE_BYTES, false);
 
     private final Sources sources;
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
     private int version;
 
-    ImagePusher(Clients clients) {
+    ImagePusher(WorkloadContext clients) {
         super(clients, Duration.ofSeconds(12), Feature.IMAGE);
         sources = new Sources(clients.cluster().scratch());
     }
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.any(clients.writers());
+        Optional<Node> deployer = clients.anyServing(clients.writers());
         if (deployer.isPresent()) {
             observe();
             push(deployer.get());
@@ -50,7 +50,7 @@ final class ImagePusher extends Workload {
     private void push(Node deployer) throws IOException {
         version++;
         Path layout = sources.directory().resolve(NAME + "-" + version);
-        OciImage image = OciImage.write(layout, List.of(BASE.file(1), TOP.file(version)), false);
+        OciImage image = OciImage.write(layout, List.of(BASE_LAYER.file(1), TOP_LAYER.file(version)), false);
         versionsByDigest.put(OciImage.digest(image.manifest()), version);
         sources.add(layout);
         long start = clients.now();
@@ -64,11 +64,11 @@ final class ImagePusher extends Workload {
                 "--where",
                 Cluster.ALL,
                 "--json");
-        List<String> ready = Clients.members(reply, "READY")
+        List<String> ready = WorkloadContext.membersInState(reply, "READY")
                 .map(member -> member.path("name").asText())
                 .toList();
-        long failed = Clients.members(reply, "FAILED").count()
-                + Clients.members(reply, "REFUSED").count();
+        long failed = WorkloadContext.membersInState(reply, "FAILED").count()
+                + WorkloadContext.membersInState(reply, "REFUSED").count();
         clients.record(start, deployer, new Operation.Pushed(NAME, version, reply.result(), failed, ready));
         observe();
     }
@@ -83,7 +83,7 @@ final class ImagePusher extends Workload {
 
     /** Pulls and verifies the image. Returns empty if a request fails, because a failed pull violates no guarantee. */
     private Optional<Copy> pull(Node node) {
-        Optional<byte[]> manifest = get(node, "manifests/latest");
+        Optional<byte[]> manifest = getFromMirror(node, "manifests/latest");
         if (manifest.isEmpty()) {
             return Optional.empty();
         }
@@ -94,7 +94,7 @@ final class ImagePusher extends Workload {
         JsonNode parts = Reply.parse(new String(manifest.get(), StandardCharsets.UTF_8));
         List<Copy.Defect> defects = new ArrayList<>();
         for (String digest : parts.findValuesAsText("digest")) {
-            Optional<byte[]> blob = get(node, "blobs/" + digest);
+            Optional<byte[]> blob = getFromMirror(node, "blobs/" + digest);
             if (blob.isEmpty()) {
                 return Optional.empty();
             }
@@ -105,7 +105,7 @@ final class ImagePusher extends Workload {
         return Optional.of(new Copy(number, defects));
     }
 
-    private static Optional<byte[]> get(Node node, String path) {
+    private static Optional<byte[]> getFromMirror(Node node, String path) {
         try {
             String mirror = node.host().address() + ":" + node.host().mirrorPort();
             HttpResponse<byte[]> response =

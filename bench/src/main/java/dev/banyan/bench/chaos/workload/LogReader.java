@@ -20,7 +20,7 @@ final class LogReader {
     }
 
     /** Returns the fields of the lines that were completed since the last call. */
-    List<String[]> next() throws IOException {
+    List<String[]> readNewLines() throws IOException {
         long added = file.toFile().length() - position;
         if (added <= 0) {
             return List.of();

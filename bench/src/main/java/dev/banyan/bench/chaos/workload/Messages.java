@@ -20,7 +20,7 @@ final class Messages {
     }
 
     /** Returns the history event for a received message. Its batch is -1 if the text is corrupt. */
-    static Observation.Delivered delivered(long subscription, String publisher, long number, String text) {
+    static Observation.Delivered deliveryEvent(long subscription, String publisher, long number, String text) {
         Matcher head = HEAD.matcher(text);
         if (head.lookingAt()) {
             long batch = Long.parseLong(head.group(1));

@@ -21,14 +21,14 @@ final class Origin {
     private record Entry(String tag, byte[] data) {}
 
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
-    private final String root;
+    private final String baseUrl;
 
     Origin(String address) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(address, 0), 0);
         server.setExecutor(Executors.newFixedThreadPool(THREADS));
         server.createContext("/", this::serve);
         server.start();
-        root = "http://" + address + ":" + server.getAddress().getPort() + "/";
+        baseUrl = "http://" + address + ":" + server.getAddress().getPort() + "/";
     }
 
     /** Adds or replaces the file that is served at {@link #url}. The version becomes part of its ETag. */
@@ -37,7 +37,7 @@ final class Origin {
     }
 
     String url(String name) {
-        return root + name;
+        return baseUrl + name;
     }
 
     private void serve(HttpExchange exchange) throws IOException {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Publisher extends Workload {
     private static final int COPIES = 2;
     private static final int COMMAND_ONE_IN = 30;
-    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration MESSAGE_INTERVAL = Duration.ofMillis(250);
 
     /**
      * The topic, acknowledgement levels and batch size of a publisher.
@@ -45,7 +45,7 @@ final class Publisher extends Workload {
     private final AtomicLong batches;
 
     /** @param batches the counter that gives the batches of all publishers unique numbers */
-    Publisher(Clients clients, Style style, AtomicLong batches) {
+    Publisher(WorkloadContext clients, Style style, AtomicLong batches) {
         super(clients, Duration.ofSeconds(1), style.feature());
         this.style = style;
         this.batches = batches;
@@ -53,7 +53,7 @@ final class Publisher extends Workload {
 
     @Override
     void step() {
-        Optional<Node> node = clients.any(clients.nodes());
+        Optional<Node> node = clients.anyServing(clients.nodes());
         if (node.isPresent()) {
             publish(node.get(), 1 + clients.random().nextInt(style.countMax()));
         }
@@ -129,10 +129,10 @@ final class Publisher extends Workload {
         Responses responses = new Responses();
         Result result;
         try {
-            WebSocket socket = node.admin().socket(path("publish", ack), responses);
+            WebSocket socket = node.admin().openWebSocket(path("publish", ack), responses);
             try {
                 for (int i = 0; i < count; i++) {
-                    Pause.of(i == 0 ? Duration.ZERO : INTERVAL);
+                    Pause.of(i == 0 ? Duration.ZERO : MESSAGE_INTERVAL);
                     byte[] message = Messages.text(batch, i).getBytes(StandardCharsets.US_ASCII);
                     AdminClient.await(socket.sendBinary(ByteBuffer.wrap(message), true));
                 }

@@ -17,21 +17,21 @@ import java.util.concurrent.TimeUnit;
 
 /** The workload that sends queries to all members, and answers them on each node. */
 final class QueryClient extends Workload {
-    private static final String QUESTIONS = "/v1/questions/echo";
+    private static final String QUESTIONS_PATH = "/v1/questions/echo";
     /** Long enough for a query to be retried. */
-    private static final int WITHIN_MILLIS = 5_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private static final long RECOUNT_MILLIS = 500;
 
-    private long questions;
+    private long questionCount;
 
-    QueryClient(Clients clients) {
+    QueryClient(WorkloadContext clients) {
         super(clients, Duration.ofSeconds(5), Feature.QUERY);
     }
 
     /** Responds to the queries that a node receives, until the node ends the stream. */
     static void respond(Node node, Recorder recorder) {
-        Lines.follow(node, QUESTIONS + "?from=*", query -> {
+        JsonLines.follow(node, QUESTIONS_PATH + "?from=*", query -> {
             String question = query.path("question").asText();
             recorder.add(node.name(), new Observation.Responded(question));
             node.post("/v1/answers", Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
@@ -41,7 +41,7 @@ final class QueryClient extends Workload {
 
     @Override
     void step() {
-        clients.any(clients.nodes()).ifPresent(this::ask);
+        clients.anyServing(clients.nodes()).ifPresent(this::ask);
     }
 
     @Override
@@ -50,14 +50,15 @@ final class QueryClient extends Workload {
     }
 
     private void ask(Node node) {
-        String question = "q" + ++questions;
+        String question = "q" + ++questionCount;
         int before = memberCount(node);
         long start = clients.now();
         // Count during the query too: a member can leave just before it, and return while the query awaits another
         // member.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
-        Reply reply = node.post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
+        Reply reply =
+                node.post(QUESTIONS_PATH, Map.<String, Object>of("question", question, "withinMillis", TIMEOUT_MILLIS));
         JsonNode report = reply.json();
         Map<String, String> answers = new TreeMap<>();
         report.path("answers")

@@ -24,14 +24,14 @@ final class ReceivedFiles {
     private static final int STEP_FIELDS = 4;
 
     /** One node's hook log, and each file's change stamp at its last read. Guarded by the lock of the node's disk. */
-    private record Seen(Map<String, String> stamps, LogReader hooks) {}
+    private record ReadState(Map<String, String> stamps, LogReader hooks) {}
 
     private final Cluster cluster;
     private final Recorder recorder;
     private final LogReader steps;
     private final List<Content> watched = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
-    private final Map<String, Seen> seen = new ConcurrentHashMap<>();
+    private final Map<String, ReadState> seen = new ConcurrentHashMap<>();
 
     ReceivedFiles(Cluster cluster, Recorder recorder) {
         this.cluster = cluster;
@@ -44,20 +44,20 @@ final class ReceivedFiles {
     }
 
     /** Remembers a file version's digest, to attribute hook runs to it: the file that a hook reads may already be newer. */
-    void sent(Content content, int version) {
+    void rememberDigest(Content content, int version) {
         if (!content.directory()) {
             versionsByDigest.put(Digests.of(content.file(version)), version);
         }
     }
 
-    void forget(Content content) {
+    void unwatch(Content content) {
         watched.remove(content);
     }
 
     /** Records the hook runs, and each watched file that has changed or whose node has restarted. */
     void poll() throws IOException {
-        readSteps();
-        for (Node node : cluster.withGuest()) {
+        readDeploySteps();
+        for (Node node : cluster.nodesAndGuest()) {
             for (Content content : watched) {
                 read(node, content, false);
             }
@@ -66,18 +66,18 @@ final class ReceivedFiles {
 
     /** Records the content of a file or directory on all nodes, whether or not it has changed. */
     void read(Content content) throws IOException {
-        readSteps();
-        for (Node node : cluster.withGuest()) {
+        readDeploySteps();
+        for (Node node : cluster.nodesAndGuest()) {
             read(node, content, true);
         }
     }
 
     /** Deletes a received file durably, as an application does after processing it. */
     void consume(Node node, Content content) throws IOException {
-        node.disk().use(() -> {
+        node.disk().whileMounted(() -> {
             long start = recorder.now();
-            if (Files.deleteIfExists(node.received().resolve(content.name()))) {
-                try (FileChannel directory = FileChannel.open(node.received())) {
+            if (Files.deleteIfExists(node.receiveDirectory().resolve(content.name()))) {
+                try (FileChannel directory = FileChannel.open(node.receiveDirectory())) {
                     directory.force(true);
                 }
                 recorder.add(start, node.name(), new Observation.Consumed(content.name()));
@@ -87,18 +87,18 @@ final class ReceivedFiles {
     }
 
     private void read(Node node, Content content, boolean always) throws IOException {
-        node.disk().use(() -> {
-            Seen state = seen.computeIfAbsent(
-                    node.name(), name -> new Seen(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
+        node.disk().whileMounted(() -> {
+            ReadState state = seen.computeIfAbsent(
+                    node.name(), name -> new ReadState(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
             readHookLog(node, state);
-            Path path = node.received().resolve(content.name());
+            Path path = node.receiveDirectory().resolve(content.name());
             long start = recorder.now();
-            String stamp = stamp(node, path);
+            String stamp = changeStamp(node, path);
             String read = always ? "" : state.stamps.getOrDefault(content.name(), "");
             while (!stamp.equals(read)) {
                 read = stamp;
                 Copy copy = content.read(path);
-                stamp = stamp(node, path);
+                stamp = changeStamp(node, path);
                 // Ignore defects if the copy was replaced during the read, because the node may have deleted the old
                 // files.
                 if (copy.intact() || stamp.equals(read)) {
@@ -110,7 +110,7 @@ final class ReceivedFiles {
         });
     }
 
-    private static String stamp(Node node, Path path) throws IOException {
+    private static String changeStamp(Node node, Path path) throws IOException {
         try {
             return node.pid() + " " + Files.readAttributes(path, "unix:ino,size,ctime", LinkOption.NOFOLLOW_LINKS);
         } catch (NoSuchFileException e) {
@@ -118,9 +118,9 @@ final class ReceivedFiles {
         }
     }
 
-    private void readHookLog(Node node, Seen state) throws IOException {
+    private void readHookLog(Node node, ReadState state) throws IOException {
         state.hooks
-                .next()
+                .readNewLines()
                 .forEach(fields -> recorder.add(
                         node.name(),
                         new Observation.HookRan(
@@ -130,8 +130,8 @@ final class ReceivedFiles {
                                         Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
     }
 
-    private synchronized void readSteps() throws IOException {
-        for (String[] fields : steps.next()) {
+    private synchronized void readDeploySteps() throws IOException {
+        for (String[] fields : steps.readNewLines()) {
             if (fields[3].startsWith(Deployer.NAME + " ")) {
                 int version = Content.versionOf(fields[3]);
                 recorder.add(

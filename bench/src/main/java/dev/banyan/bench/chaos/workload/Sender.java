@@ -17,25 +17,25 @@ import java.util.Optional;
 
 /** Sends new versions of some files and directories from randomly chosen nodes. */
 abstract class Sender extends Workload {
-    private final List<Content> names;
+    private final List<Content> contents;
     private final Sources sources;
     int version;
 
-    private Sender(Clients clients, Duration pause, List<Content> names, Feature... features) {
+    private Sender(WorkloadContext clients, Duration pause, List<Content> contents, Feature... features) {
         super(clients, pause, features);
-        this.names = names;
+        this.contents = contents;
         sources = new Sources(clients.cluster().scratch());
-        names.forEach(clients.files()::watch);
+        contents.forEach(clients.files()::watch);
     }
 
     abstract void sendFrom(Node source) throws IOException;
 
     /** Returns the rate limit of the next send, if any. A limit makes the send last seconds, so that faults interrupt it. */
-    abstract Optional<String> limit();
+    abstract Optional<String> rateLimit();
 
     @Override
     void step() throws IOException {
-        Optional<Node> source = clients.any(clients.writers());
+        Optional<Node> source = clients.anyServing(clients.writers());
         if (source.isPresent()) {
             sendFrom(source.get());
         }
@@ -44,14 +44,14 @@ abstract class Sender extends Workload {
     /** Sends the next version, and returns the members that the source reports as verified. */
     final List<String> send(Node source, Content content) throws IOException {
         Path path = sources.add(content.write(sources.directory(), ++version));
-        clients.files().sent(content, version);
+        clients.files().rememberDigest(content, version);
         List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
-        limit().ifPresent(rate -> words.addAll(List.of("--limit", rate)));
+        rateLimit().ifPresent(rate -> words.addAll(List.of("--limit", rate)));
         long start = clients.now();
         Reply reply = clients.command(source, words.toArray(String[]::new));
         JsonNode report = reply.json();
         List<String> confirmed = report.has("id")
-                ? Clients.members(
+                ? WorkloadContext.membersInState(
                                 source.get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
                         .map(member -> member.path("member").asText())
                         .toList()
@@ -83,7 +83,7 @@ abstract class Sender extends Workload {
 
     @Override
     void finish() throws IOException {
-        for (Content content : names) {
+        for (Content content : contents) {
             send(clients.oneOf(clients.writers()), content);
         }
     }
@@ -92,12 +92,12 @@ abstract class Sender extends Workload {
     static final class Huge extends Sender {
         private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
 
-        Huge(Clients clients) {
+        Huge(WorkloadContext clients) {
             super(clients, Duration.ofSeconds(6), List.of(HUGE));
         }
 
         @Override
-        Optional<String> limit() {
+        Optional<String> rateLimit() {
             return Optional.of("48mbit");
         }
 
@@ -110,7 +110,7 @@ abstract class Sender extends Workload {
     /** Sends two files, a directory, and "inbox" files, which are sent only once and which the recipients delete. */
     static final class Mixed extends Sender {
         private static final Content SMALL = new Content("config", 4 << 10, false);
-        private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
+        private static final Content DIRECTORY = new Content("site", Content.PATCHABLE_BYTES / 3, true);
         private static final Content LARGE = new Content("model", 1_500 << 10, false);
         private static final int INBOX_BYTES = 1_000 << 10;
         /** Inbox files are watched for as long as their transfers can be on offer. */
@@ -118,19 +118,19 @@ abstract class Sender extends Workload {
 
         private final Deque<Content> inbox = new ArrayDeque<>();
 
-        Mixed(Clients clients) {
+        Mixed(WorkloadContext clients) {
             super(clients, Duration.ofSeconds(2), List.of(SMALL, DIRECTORY, LARGE), Feature.SEND, Feature.PATCH);
         }
 
         @Override
-        Optional<String> limit() {
+        Optional<String> rateLimit() {
             return clients.oneIn(2) ? Optional.of("2mbit") : Optional.empty();
         }
 
         @Override
         void sendFrom(Node source) throws IOException {
             // After the faults, the run may still await its first patch, so keep sending the large file.
-            switch (clients.faults().ended() && clients.recorder().hasProgressed(Feature.SEND) ? 0 : version % 4) {
+            switch (clients.faults().ended() && clients.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);
                 case 2 -> send(source, SMALL);
@@ -150,7 +150,7 @@ abstract class Sender extends Workload {
             }
             if (inbox.size() > INBOX_FILES_MAX) {
                 Content oldest = inbox.remove();
-                clients.files().forget(oldest);
+                clients.files().unwatch(oldest);
                 for (Node node : clients.nodes()) {
                     clients.files().consume(node, oldest);
                 }

@@ -12,29 +12,29 @@ import java.util.TreeMap;
 
 /** Writes increasing values to a state table, and reads the replicas. */
 final class StateClient extends Workload {
-    private static final String TABLE = "/v1/state/counter";
+    private static final String TABLE_PATH = "/v1/state/counter";
 
     private long value;
 
-    StateClient(Clients clients) {
+    StateClient(WorkloadContext clients) {
         super(clients, Duration.ofSeconds(1), Feature.STATE);
     }
 
     @Override
     void step() {
-        clients.any(clients.nodes()).ifPresent(this::put);
-        clients.any(clients.nodes()).ifPresent(this::read);
+        clients.anyServing(clients.nodes()).ifPresent(this::put);
+        clients.anyServing(clients.nodes()).ifPresent(this::read);
     }
 
     private void put(Node node) {
         long start = clients.now();
-        Reply reply = node.post(TABLE, Map.of("value", Long.toString(++value)));
+        Reply reply = node.post(TABLE_PATH, Map.of("value", Long.toString(++value)));
         clients.record(start, node, new Operation.Put(value, reply.result()));
     }
 
     private void read(Node node) {
         long start = clients.now();
-        Reply reply = node.get(TABLE);
+        Reply reply = node.get(TABLE_PATH);
         if (reply.result().succeeded()) {
             Map<String, Long> values = new TreeMap<>();
             for (JsonNode entry : reply.json().path("values")) {

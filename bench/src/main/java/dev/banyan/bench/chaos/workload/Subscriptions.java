@@ -27,12 +27,12 @@ final class Subscriptions {
         follow(node, topic, start, () -> {});
     }
 
-    /** Follows a subscription from {@link Start#EARLIEST}, and runs {@code work} after each event. */
-    void replay(Node node, String topic, Runnable work) {
-        follow(node, topic, Start.EARLIEST, work);
+    /** Follows a subscription from {@link Start#EARLIEST}, and runs {@code afterEvent} after each event. */
+    void replay(Node node, String topic, Runnable afterEvent) {
+        follow(node, topic, Start.EARLIEST, afterEvent);
     }
 
-    private void follow(Node node, String topic, Start start, Runnable work) {
+    private void follow(Node node, String topic, Start start, Runnable afterEvent) {
         long id = ids.incrementAndGet();
         String path = "/v1/topics/" + topic;
         String query = switch (start) {
@@ -42,9 +42,9 @@ final class Subscriptions {
         };
         AtomicLong events = new AtomicLong();
         recorder.add(node.name(), new Observation.Opened(id, topic, start));
-        Lines.follow(node, path + "/messages" + query, line -> {
+        JsonLines.follow(node, path + "/messages" + query, line -> {
             record(node, id, line);
-            work.run();
+            afterEvent.run();
             if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
                 node.post(
                         path + "/ack?durable=" + DURABLE_NAME,
@@ -64,7 +64,7 @@ final class Subscriptions {
             case "message" ->
                 recorder.add(
                         node.name(),
-                        Messages.delivered(
+                        Messages.deliveryEvent(
                                 id,
                                 publisher,
                                 line.path("number").asLong(),

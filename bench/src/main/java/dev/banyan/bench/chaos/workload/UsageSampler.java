@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 /** Records the memory, thread, file descriptor and disk usage of the nodes that are never restarted. */
 final class UsageSampler extends Workload {
     /** The larger of these two metrics is recorded: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
-    private static final List<String> DIRECT_MEMORY =
+    private static final List<String> DIRECT_METRICS =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 
     private final List<Node> nodes;
     private final JvmTools tools = new JvmTools();
 
-    UsageSampler(Clients clients, List<Node> nodes) {
+    UsageSampler(WorkloadContext clients, List<Node> nodes) {
         super(clients, Duration.ofMinutes(1));
         this.nodes = nodes;
     }
@@ -34,14 +34,14 @@ final class UsageSampler extends Workload {
     void step() throws IOException {
         for (Node node : nodes) {
             // A paused process cannot report its heap.
-            if (node.control().tryLock()) {
+            if (node.processLock().tryLock()) {
                 try {
                     Optional<Long> pid = node.pid();
                     if (pid.isPresent()) {
                         sample(node, pid.get());
                     }
                 } finally {
-                    node.control().unlock();
+                    node.processLock().unlock();
                 }
             }
         }
@@ -54,12 +54,12 @@ final class UsageSampler extends Workload {
         node.get("/metrics")
                 .output()
                 .lines()
-                .filter(line -> DIRECT_MEMORY.stream().anyMatch(line::startsWith))
+                .filter(line -> DIRECT_METRICS.stream().anyMatch(line::startsWith))
                 .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Math::max));
-        entries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
-        entries(pid, "fd").ifPresent(count -> amounts.put(Resource.DESCRIPTORS, count));
-        Map<Object, Long> sizes = StoredFiles.below(node.directory()).values().stream()
+        countProcEntries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
+        countProcEntries(pid, "fd").ifPresent(count -> amounts.put(Resource.DESCRIPTORS, count));
+        Map<Object, Long> sizes = StoredFiles.listRecursively(node.directory()).values().stream()
                 .collect(Collectors.toMap(BasicFileAttributes::fileKey, BasicFileAttributes::size, Math::max));
         amounts.put(
                 Resource.DISK_BYTES,
@@ -75,7 +75,7 @@ final class UsageSampler extends Workload {
         }
     }
 
-    private static Optional<Long> entries(long pid, String directory) {
+    private static Optional<Long> countProcEntries(long pid, String directory) {
         return Optional.ofNullable(new File("/proc/" + pid + "/" + directory).list())
                 .map(names -> (long) names.length);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * of nodes in the history, and throw {@link IOException} only if the run's own files fail.
  */
 abstract class Workload {
-    final Clients clients;
+    final WorkloadContext clients;
 
     /** The average pause between two steps. */
     final Duration pause;
@@ -18,7 +18,7 @@ abstract class Workload {
     /** The workload continues after the faults until each of these features has had a successful operation. */
     final List<Feature> features;
 
-    Workload(Clients clients, Duration pause, Feature... features) {
+    Workload(WorkloadContext clients, Duration pause, Feature... features) {
         this.clients = clients;
         this.pause = pause;
         this.features = List.of(features);

@@ -34,20 +34,20 @@ public final class Workloads {
 
     private final Cluster cluster;
     private final Recorder recorder;
-    private final Period period;
+    private final Period faultPeriod;
     private final Random seeds;
     private final ReceivedFiles files;
     private final Subscriptions subscriptions;
     private final List<Workload> workloads = new ArrayList<>();
-    private final List<CompletableFuture<Void>> steps = new ArrayList<>();
-    private final List<CompletableFuture<Void>> followers = new ArrayList<>();
+    private final List<CompletableFuture<Void>> stepLoops = new ArrayList<>();
+    private final List<CompletableFuture<Void>> observerLoops = new ArrayList<>();
     private CompletableFuture<Void> replay = CompletableFuture.allOf();
 
-    /** @param period the period of the faults; after it, only workloads that have yet to succeed start operations */
-    public Workloads(Cluster cluster, Recorder recorder, Period period, long seed) {
+    /** @param faultPeriod the period of the faults; after it, only workloads that have yet to succeed start operations */
+    public Workloads(Cluster cluster, Recorder recorder, Period faultPeriod, long seed) {
         this.cluster = cluster;
         this.recorder = recorder;
-        this.period = period;
+        this.faultPeriod = faultPeriod;
         seeds = new Random(seed);
         files = new ReceivedFiles(cluster, recorder);
         subscriptions = new Subscriptions(recorder);
@@ -74,78 +74,78 @@ public final class Workloads {
         AtomicLong batches = new AtomicLong();
         List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
         workloads.addAll(List.of(
-                new Administrator(clients()),
-                new Sender.Mixed(clients()),
-                new Sender.Huge(clients()),
-                new Deployer(clients()),
-                new Downloader(clients()),
-                new StateClient(clients()),
-                new QueryClient(clients()),
-                new UsageSampler(clients(), sampled)));
+                new Administrator(newClients()),
+                new Sender.Mixed(newClients()),
+                new Sender.Huge(newClients()),
+                new Deployer(newClients()),
+                new Downloader(newClients()),
+                new StateClient(newClients()),
+                new QueryClient(newClients()),
+                new UsageSampler(newClients(), sampled)));
         for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
             workloads.add(new Publisher(
-                    clients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
+                    newClients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
         }
-        workloads.add(new ImagePusher(clients()));
+        workloads.add(new ImagePusher(newClients()));
         for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
             Publisher.Style style =
                     new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
-            workloads.add(new Publisher(clients(), style, batches));
+            workloads.add(new Publisher(newClients(), style, batches));
         }
         startLedger(batches);
-        startFollowers();
-        workloads.forEach(this::repeat);
+        startObservers();
+        workloads.forEach(this::startStepLoop);
     }
 
     private void startLedger(AtomicLong batches) throws IOException {
-        List<Publisher> publishers = Published.LEDGER.stream()
+        List<Publisher> publishers = Published.LEDGER_TOPICS.stream()
                 .map(topic -> new Publisher.Style(Feature.DURABLE_TOPIC, topic, List.of(Ack.STORED), 1))
-                .map(style -> new Publisher(clients(), style, batches))
+                .map(style -> new Publisher(newClients(), style, batches))
                 .toList();
-        Ledger ledger = new Ledger(clients(), subscriptions, publishers);
+        ReplayOrderClient ledger = new ReplayOrderClient(newClients(), subscriptions, publishers);
         ledger.runWithSkewedClocks();
         workloads.add(ledger);
         Node reader = cluster.nodes().get(2);
-        whileServing(reader, () -> ledger.replaySlowly(reader));
+        repeatWhileServing(reader, () -> ledger.replaySlowly(reader));
     }
 
-    private Clients clients() {
-        return new Clients(cluster, recorder, files, period, new Random(seeds.nextLong()));
+    private WorkloadContext newClients() {
+        return new WorkloadContext(cluster, recorder, files, faultPeriod, new Random(seeds.nextLong()));
     }
 
-    private void repeat(Workload workload) {
+    private void startStepLoop(Workload workload) {
         Random jitter = new Random(seeds.nextLong());
-        steps.add(Parallel.start(workload.getClass().getSimpleName(), () -> {
+        stepLoops.add(Parallel.start(workload.getClass().getSimpleName(), () -> {
             long pause = workload.pause.toMillis();
             do {
                 workload.step();
-            } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
+            } while (faultPeriod.sleepUnlessEnded(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
             long deadline = recorder.now() + OVERTIME.toMillis();
-            while (recorder.now() < deadline && !workload.features.stream().allMatch(recorder::hasProgressed)) {
+            while (recorder.now() < deadline && !workload.features.stream().allMatch(recorder::hasSucceeded)) {
                 Pause.of(POLL);
                 workload.step();
             }
         }));
     }
 
-    private void startFollowers() {
-        followers.add(Parallel.start("files", () -> forever(files::poll)));
+    private void startObservers() {
+        observerLoops.add(Parallel.start("files", () -> forever(files::poll)));
         List<Node> nodes = cluster.nodes();
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
-            whileServing(node, () -> QueryClient.respond(node, recorder));
+            repeatWhileServing(node, () -> QueryClient.respond(node, recorder));
             if ((i + 1) % RELAY_ONE_IN != 0) {
-                whileServing(node, () -> subscriptions.follow(node, Cluster.PLAIN_TOPIC, Start.LATEST));
+                repeatWhileServing(node, () -> subscriptions.follow(node, Cluster.PLAIN_TOPIC, Start.LATEST));
             }
         }
         // One of these two nodes stores the topic, and the other does not.
         for (Node node : nodes.subList(nodes.size() - 2, nodes.size())) {
-            whileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
+            repeatWhileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
         }
     }
 
-    private void whileServing(Node node, Runnable client) {
-        followers.add(Parallel.start(
+    private void repeatWhileServing(Node node, Runnable client) {
+        observerLoops.add(Parallel.start(
                 node.name(),
                 () -> forever(() -> {
                     if (node.serving()) {
@@ -166,16 +166,16 @@ public final class Workloads {
      *
      * @throws dev.banyan.bench.harness.BenchException if a thread has failed because of the run itself, not a node
      */
-    public void requireRunning() {
-        List<CompletableFuture<Void>> all = new ArrayList<>(steps);
-        all.addAll(followers);
+    public void throwIfFailed() {
+        List<CompletableFuture<Void>> all = new ArrayList<>(stepLoops);
+        all.addAll(observerLoops);
         all.add(replay);
         Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
     }
 
     /** Returns whether any workload is still running. All stop after the faults have ended. */
-    public boolean stepping() {
-        return !steps.stream().allMatch(CompletableFuture::isDone);
+    public boolean anyRunning() {
+        return !stepLoops.stream().allMatch(CompletableFuture::isDone);
     }
 
     /** Records the nodes' current state. */

@@ -40,7 +40,7 @@ public class BanyanPeer implements Peer {
                         : NodeHandle.edgeSettings(setup.publisherHost() + ":" + setup.port()));
         settings.putAll(setup.tlsSettings());
         settings.putAll(settings(setup));
-        node = new EmbeddedNode(nameOf(setup.index()), settings);
+        node = new EmbeddedNode(nodeName(setup.index()), settings);
         node.join();
         return JsonTrees.object();
     }
@@ -62,7 +62,7 @@ public class BanyanPeer implements Peer {
         }
     }
 
-    static String nameOf(int index) {
+    static String nodeName(int index) {
         return "node-" + index;
     }
 

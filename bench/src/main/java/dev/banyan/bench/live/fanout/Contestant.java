@@ -29,12 +29,12 @@ public enum Contestant {
     PEKKO("dev.banyan.bench.live.peers.PekkoPeer", true, null);
 
     private final String peerClass;
-    private final boolean rival;
+    private final boolean thirdParty;
     private final @Nullable String program;
 
-    Contestant(String peerClass, boolean rival, @Nullable String program) {
+    Contestant(String peerClass, boolean thirdParty, @Nullable String program) {
         this.peerClass = peerClass;
-        this.rival = rival;
+        this.thirdParty = thirdParty;
         this.program = program;
     }
 
@@ -44,12 +44,12 @@ public enum Contestant {
     }
 
     /** Returns whether this contestant is a third-party system. */
-    public boolean rival() {
-        return rival;
+    public boolean thirdParty() {
+        return thirdParty;
     }
 
     /** Returns whether the subscribers can start before the publisher is open. */
-    boolean startsTogether() {
+    boolean opensConcurrently() {
         return this == BANYAN || this == BANYAN_DURABLE || needsCertificates();
     }
 
@@ -72,8 +72,8 @@ public enum Contestant {
     }
 
     /** Returns why this contestant cannot run, and the remedy; empty if it can. */
-    Optional<String> obstacle() {
-        return Contestants.missingClass(peerClass)
+    Optional<String> unavailableReason() {
+        return Contestants.problemIfMissing(peerClass)
                 .or(() -> Optional.ofNullable(program)
                         .filter(name -> Programs.find(name).isEmpty())
                         .map(name -> name + " is not on the PATH; install it (Debian, Ubuntu: apt-get install " + name

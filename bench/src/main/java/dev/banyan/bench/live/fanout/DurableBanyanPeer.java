@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** As {@link BanyanPeer}, but the publisher's node stores each message, and acknowledges it once it is synced to disk. */
 public final class DurableBanyanPeer extends BanyanPeer {
     private final AckWindow window = new AckWindow();
-    private @Nullable Publisher<byte[]> stored;
+    private @Nullable Publisher<byte[]> durablePublisher;
 
     @Override
     Map<String, Object> settings(Setup own) {
@@ -33,13 +33,15 @@ public final class DurableBanyanPeer extends BanyanPeer {
 
     @Override
     Publisher<byte[]> publisher(Topic<byte[]> topic) {
-        stored = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
-        return stored;
+        durablePublisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
+        return durablePublisher;
     }
 
     @Override
     @SuppressWarnings("ByteBufferBackingArray") // The benchmark allocates the buffer with an array of its own.
     public void publish(ByteBuffer message) throws Exception {
-        window.add(Objects.requireNonNull(stored).publish(message.array()).toCompletableFuture());
+        window.add(Objects.requireNonNull(durablePublisher)
+                .publish(message.array())
+                .toCompletableFuture());
     }
 }

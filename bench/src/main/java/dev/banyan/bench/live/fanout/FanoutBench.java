@@ -39,7 +39,7 @@ public final class FanoutBench {
      */
     public FanoutReport run() {
         List<Contestant> present =
-                options.contestants().stream().filter(this::takesPart).toList();
+                options.contestants().stream().filter(this::checkAvailable).toList();
         present.forEach(contestant ->
                 contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
         Optional<HostNetwork> network =
@@ -48,7 +48,7 @@ public final class FanoutBench {
         try {
             for (int round = 1; round <= options.rounds(); round++) {
                 for (Contestant contestant : present) {
-                    watcher.doing(
+                    watcher.progress(
                             turns.values().stream().mapToInt(List::size).sum(),
                             options.rounds() * present.size(),
                             contestant.label() + ", round " + round);
@@ -82,8 +82,8 @@ public final class FanoutBench {
     }
 
     /** Returns whether a contestant can run, and otherwise reports why not. */
-    private boolean takesPart(Contestant contestant) {
-        Optional<String> obstacle = contestant.obstacle();
+    private boolean checkAvailable(Contestant contestant) {
+        Optional<String> obstacle = contestant.unavailableReason();
         obstacle.ifPresent(what -> {
             watcher.note(contestant.label() + " is skipped: " + what);
             failures.put(contestant, new ArrayList<>(List.of("skipped: " + what)));
@@ -96,7 +96,7 @@ public final class FanoutBench {
             FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new FanoutCrew(absent, options, hosts))
                     .turn();
             if (options.restart()) {
-                stop(contestant);
+                closeCrew(contestant);
             }
             return turn;
         } catch (BenchException e) {
@@ -105,12 +105,12 @@ public final class FanoutBench {
             }
             watcher.note(contestant.label() + " failed: " + e.getMessage());
             failures.computeIfAbsent(contestant, any -> new ArrayList<>()).add(String.valueOf(e.getMessage()));
-            stop(contestant);
+            closeCrew(contestant);
             return null;
         }
     }
 
-    private void stop(Contestant contestant) {
+    private void closeCrew(Contestant contestant) {
         FanoutCrew crew = crews.remove(contestant);
         if (crew != null) {
             crew.close();

@@ -38,7 +38,7 @@ final class FanoutCrew implements AutoCloseable {
     private final BenchHosts hosts;
     private final Harness harness = new Harness();
     private final int port = Loopback.freePort();
-    private final List<Worker<PeerHost>> all = new ArrayList<>();
+    private final List<Worker<PeerHost>> workers = new ArrayList<>();
     private final long startedNanos = System.nanoTime();
     private boolean open;
     private boolean busyWhenIdle;
@@ -52,16 +52,16 @@ final class FanoutCrew implements AutoCloseable {
         this.options = options;
         Jvm jvm = options.tuned() ? TUNED : Jvm.plain();
         for (int i = 0; i <= options.subscribers(); i++) {
-            all.add(harness.startWorker(contestant.label() + "-" + i, jvm.on(hosts.on(i)), PeerHost::new));
+            workers.add(harness.startWorker(contestant.label() + "-" + i, jvm.on(hosts.runner(i)), PeerHost::new));
         }
     }
 
     private Worker<PeerHost> publisher() {
-        return all.get(0);
+        return workers.get(0);
     }
 
     private List<Worker<PeerHost>> subscribers() {
-        return all.subList(1, all.size());
+        return workers.subList(1, workers.size());
     }
 
     /** Runs one turn (a warm-up and one measurement), or throws a {@link BenchException}. */
@@ -71,7 +71,7 @@ final class FanoutCrew implements AutoCloseable {
         }
         FanoutTurn turn = measure();
         if (busyWhenIdle) {
-            Worker.runAll(all, host -> host.peer().close());
+            Worker.runAll(workers, host -> host.peer().close());
             open = false;
         }
         return turn;
@@ -80,17 +80,17 @@ final class FanoutCrew implements AutoCloseable {
     private void open() {
         Certificates authority = contestant.needsCertificates() ? new Certificates(harness.scratch()) : null;
         List<CompletableFuture<Reading<PeerHost.Opened>>> opening = new ArrayList<>();
-        for (int i = 0; i < all.size(); i++) {
-            JsonNode publisherContact = i == 0 || contestant.startsTogether()
+        for (int i = 0; i < workers.size(); i++) {
+            JsonNode publisherContact = i == 0 || contestant.opensConcurrently()
                     ? null
-                    : opened(opening.get(0)).contact();
+                    : awaitOpened(opening.get(0)).contact();
             opening.add(
-                    open(i, publisherContact, authority == null ? Map.of() : authority.issue(BanyanPeer.nameOf(i))));
+                    open(i, publisherContact, authority == null ? Map.of() : authority.issue(BanyanPeer.nodeName(i))));
         }
-        busyWhenIdle = opened(opening.get(0)).busyWhenIdle();
+        busyWhenIdle = awaitOpened(opening.get(0)).busyWhenIdle();
         List<JsonNode> contacts =
-                opening.stream().map(each -> opened(each).contact()).toList();
-        Worker.runAll(all, host -> host.peer().connect(contacts));
+                opening.stream().map(each -> awaitOpened(each).contact()).toList();
+        Worker.runAll(workers, host -> host.peer().connect(contacts));
         nextNumber = 0;
         open = true;
     }
@@ -102,17 +102,17 @@ final class FanoutCrew implements AutoCloseable {
                 options.subscribers(),
                 options.fanOut(),
                 options.sizeBytes(),
-                harness.scratch().resolve(all.get(index).name()).toString(),
+                harness.scratch().resolve(workers.get(index).name()).toString(),
                 hosts.address(index),
                 hosts.address(0),
                 port,
                 tlsSettings);
         String peerClass = contestant.peerClass();
         Path positions = harness.scratch().resolve("positions");
-        return all.get(index).submit(host -> host.open(peerClass, setup, positions, publisherContact));
+        return workers.get(index).submit(host -> host.open(peerClass, setup, positions, publisherContact));
     }
 
-    private PeerHost.Opened opened(CompletableFuture<Reading<PeerHost.Opened>> opening) {
+    private PeerHost.Opened awaitOpened(CompletableFuture<Reading<PeerHost.Opened>> opening) {
         return Await.result(opening, contestant.label() + ": open", Worker.TIMEOUT)
                 .value();
     }
@@ -122,33 +122,33 @@ final class FanoutCrew implements AutoCloseable {
         boolean first = !warm;
         warm = true;
         boolean hasOwnRate = first && warmUps.ratePerSecond() > 0;
-        send(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
+        startPublishing(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
         if (first) {
-            WarmUp.awaitSettled(all, warmUps.jitWaitMax());
+            WarmUp.awaitSettled(workers, warmUps.jitWaitMax());
         }
         Pause.of(first ? warmUps.first() : warmUps.later());
         if (hasOwnRate) {
-            stop();
-            send(options.pace());
+            stopAndDrain();
+            startPublishing(options.pace());
             Pause.of(warmUps.later());
         }
-        boolean timed = options.pace().timed();
+        boolean timed = options.pace().measuresLatency();
         List<Reading<Tally.State>> begin =
-                Worker.measureAll(all, host -> host.checkedTally().begin(timed), Worker.TIMEOUT);
-        Pause.of(options.window());
+                Worker.measureAll(workers, host -> host.checkedTally().beginMeasurement(timed), Worker.TIMEOUT);
+        Pause.of(options.measurementTime());
         List<Reading<Tally.State>> end =
-                Worker.measureAll(all, host -> host.checkedTally().end(), Worker.TIMEOUT);
-        return turn(begin, end, stop(), first);
+                Worker.measureAll(workers, host -> host.checkedTally().end(), Worker.TIMEOUT);
+        return turn(begin, end, stopAndDrain(), first);
     }
 
-    private void send(Pace pace) {
+    private void startPublishing(Pace pace) {
         long first = nextNumber;
-        Worker.runAll(subscribers(), host -> host.tally().expect(first));
+        Worker.runAll(subscribers(), host -> host.tally().beginTurn(first));
         publisher().run(host -> host.publisher().start(pace));
     }
 
     /** Stops the publisher, and returns each subscriber's counts of lost, repeated and reordered messages. */
-    private List<Tally.Anomalies> stop() {
+    private List<Tally.Anomalies> stopAndDrain() {
         long end = publisher().call(host -> host.publisher().stop());
         nextNumber = end;
         return Worker.callAll(subscribers(), host -> host.drain(end));
@@ -164,7 +164,7 @@ final class FanoutCrew implements AutoCloseable {
         double cpuSeconds = end.get(0).cpuSecondsSince(begin.get(0));
         long deliveries = 0;
         List<String> latencies = new ArrayList<>();
-        for (int i = 1; i < all.size(); i++) {
+        for (int i = 1; i < workers.size(); i++) {
             Tally.State state = end.get(i).value();
             long received = state.received() - begin.get(i).value().received();
             deliveries += received;
@@ -181,7 +181,7 @@ final class FanoutCrew implements AutoCloseable {
                 cpuSeconds,
                 residentBytes(),
                 deliveries,
-                Latencies.together(latencies),
+                Latencies.merge(latencies),
                 anomalies.stream().mapToLong(Tally.Anomalies::lost).sum(),
                 anomalies.stream().mapToLong(Tally.Anomalies::repeated).sum(),
                 anomalies.stream().mapToLong(Tally.Anomalies::reordered).sum());
@@ -189,7 +189,7 @@ final class FanoutCrew implements AutoCloseable {
 
     /** Returns the resident memory of the workers and of the servers that they have started. */
     private long residentBytes() {
-        return all.stream()
+        return workers.stream()
                 .flatMap(worker -> ProcessHandle.of(worker.process().pid()).stream())
                 .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
                 .mapToLong(process -> ProcessUsage.residentBytes(process.pid()).orElse(0L))

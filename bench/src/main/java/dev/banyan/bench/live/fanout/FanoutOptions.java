@@ -140,9 +140,9 @@ public record FanoutOptions(
     private static final double START_SECONDS = 8;
 
     private static final double TURN_OVERHEAD_SECONDS = 0.5;
-    private static final int USUAL_AHEAD_MAX = 1000;
+    private static final int DEFAULT_AHEAD_MAX = 1000;
     private static final long RATE_MAX = 10_000_000;
-    private static final Duration USUAL_WARM_UP = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(15);
 
     /** The warm-up of JVMs that have run before: in later rounds, or after {@code --first-warm-up}. */
     private static final Duration SHORT_WARM_UP = Duration.ofSeconds(3);
@@ -172,16 +172,16 @@ public record FanoutOptions(
     }
 
     Pace pace() {
-        return new Pace(rate, Objects.requireNonNullElse(aheadMax, rate == 0 ? USUAL_AHEAD_MAX : 0));
+        return new Pace(rate, Objects.requireNonNullElse(aheadMax, rate == 0 ? DEFAULT_AHEAD_MAX : 0));
     }
 
     WarmUps warmUps() {
-        Duration first = Objects.requireNonNullElse(warmUp, jitWaitSeconds == 0 ? USUAL_WARM_UP : SHORT_WARM_UP);
+        Duration first = Objects.requireNonNullElse(warmUp, jitWaitSeconds == 0 ? DEFAULT_WARM_UP : SHORT_WARM_UP);
         Duration later = first.compareTo(SHORT_WARM_UP) < 0 ? first : SHORT_WARM_UP;
         return new WarmUps(BenchOptions.ofSeconds(jitWaitSeconds), first, later, warmUpRate);
     }
 
-    Duration window() {
+    Duration measurementTime() {
         return BenchOptions.ofSeconds(seconds);
     }
 

@@ -53,7 +53,7 @@ public record FanoutReport(
 
     /**
      * The {@linkplain FanoutTurn figures} of one contestant over all turns. Summaries are null if no turn succeeded, and
-     * latencies are also null unless {@link Pace#timed}.
+     * latencies are also null unless {@link Pace#measuresLatency}.
      *
      * @param messagesPerSecond at the slowest subscriber
      * @param failures why turns failed, or why the contestant was skipped
@@ -101,7 +101,7 @@ public record FanoutReport(
             List<String> reasons = failures.getOrDefault(contestant, List.of());
             List<@Nullable FanoutTurn> own = turns.getOrDefault(contestant, List.of());
             contestants.put(
-                    contestant.label(), figures(own, reasons, options.pace().timed()));
+                    contestant.label(), figures(own, reasons, options.pace().measuresLatency()));
         }
         return new FanoutReport(
                 options.pace().perSecond() > 0 ? "fixed-rate" : "closed-loop",
@@ -111,7 +111,7 @@ public record FanoutReport(
                 options.pace().aheadMax(),
                 options.fanOut(),
                 options.rounds(),
-                options.window().toMillis() / 1e3,
+                options.measurementTime().toMillis() / 1e3,
                 options.tuned(),
                 options.linkRate().map(BitRate::bitsPerSecond).orElse(0L),
                 contestants,
@@ -152,7 +152,7 @@ public record FanoutReport(
 
     private static Comparison comparison(FanoutOptions options, Map<Contestant, List<@Nullable FanoutTurn>> turns) {
         List<List<@Nullable FanoutTurn>> rivals = turns.entrySet().stream()
-                .filter(each -> each.getKey().rival())
+                .filter(each -> each.getKey().thirdParty())
                 .map(Map.Entry::getValue)
                 .toList();
         List<@Nullable FanoutTurn> own =
@@ -160,17 +160,17 @@ public record FanoutReport(
         List<@Nullable FanoutTurn> tree = turns.get(Contestant.TCP_TREE);
         List<List<@Nullable FanoutTurn>> trees = tree == null ? List.of() : List.of(tree);
         ToDoubleFunction<FanoutTurn> p99 = turn -> turn.latencies().p99Millis();
-        boolean timed = options.pace().timed();
+        boolean timed = options.pace().measuresLatency();
         return new Comparison(
-                ratio(own, rivals, FanoutTurn::slowestPerSecond, Math::max),
-                ratio(own, trees, FanoutTurn::slowestPerSecond, Math::max),
-                ratio(own, rivals, FanoutTurn::cpuMicrosPerDelivery, Math::min),
-                ratio(own, trees, FanoutTurn::cpuMicrosPerDelivery, Math::min),
-                timed ? ratio(own, rivals, p99, Math::min) : null,
-                timed ? ratio(own, trees, p99, Math::min) : null);
+                medianRatio(own, rivals, FanoutTurn::slowestPerSecond, Math::max),
+                medianRatio(own, trees, FanoutTurn::slowestPerSecond, Math::max),
+                medianRatio(own, rivals, FanoutTurn::cpuMicrosPerDelivery, Math::min),
+                medianRatio(own, trees, FanoutTurn::cpuMicrosPerDelivery, Math::min),
+                timed ? medianRatio(own, rivals, p99, Math::min) : null,
+                timed ? medianRatio(own, trees, p99, Math::min) : null);
     }
 
-    private static @Nullable Double ratio(
+    private static @Nullable Double medianRatio(
             List<@Nullable FanoutTurn> own,
             Collection<List<@Nullable FanoutTurn>> others,
             ToDoubleFunction<FanoutTurn> figure,
@@ -218,18 +218,19 @@ public record FanoutReport(
         contestants.forEach((name, figures) ->
                 figures.failures().stream().distinct().forEach(failure -> lines.add(name + ": " + failure)));
         if (banyan != null) {
-            compare(
+            addComparison(
                     lines,
                     "the best other system",
                     banyan.rateToBestRival(),
                     banyan.cpuToBestRival(),
                     banyan.p99ToBestRival());
-            compare(lines, "the plain TCP tree", banyan.rateToTcpTree(), banyan.cpuToTcpTree(), banyan.p99ToTcpTree());
+            addComparison(
+                    lines, "the plain TCP tree", banyan.rateToTcpTree(), banyan.cpuToTcpTree(), banyan.p99ToTcpTree());
         }
         return lines;
     }
 
-    private static void compare(
+    private static void addComparison(
             List<String> lines, String other, @Nullable Double rate, @Nullable Double cpu, @Nullable Double p99) {
         if (rate != null && cpu != null) {
             lines.add("Banyan has " + Format.decimal(rate, 2) + " times the rate and " + Format.decimal(cpu, 2)

@@ -10,7 +10,7 @@ import dev.banyan.bench.live.Latencies;
  * @param cpuSeconds of all processes together
  * @param residentBytes resident memory of all processes at the end of the window; 0 if the system does not report it
  * @param deliveries to all subscribers together
- * @param latencies of all subscribers, from the scheduled send times; empty unless {@link Pace#timed}
+ * @param latencies of all subscribers, from the scheduled send times; empty unless {@link Pace#measuresLatency}
  * @param lost messages of the whole turn that did not arrive, summed over the subscribers
  * @param repeated messages that arrived again
  * @param reordered messages that arrived after later ones

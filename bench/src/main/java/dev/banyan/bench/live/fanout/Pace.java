@@ -8,7 +8,7 @@ package dev.banyan.bench.live.fanout;
  */
 public record Pace(long perSecond, int aheadMax) {
     /** Returns whether latency is measured. With neither limit, latency would show only the size of the system's buffers. */
-    public boolean timed() {
+    public boolean measuresLatency() {
         return perSecond > 0 || aheadMax > 0;
     }
 }

@@ -23,14 +23,14 @@ final class PeerHost implements Worker.WithChildren {
     private @Nullable Peer peer;
     private @Nullable Publisher publisher;
     private volatile @Nullable Positions positions;
-    private int subscriber;
+    private int subscriberIndex;
 
     /** @param publisherContact null for the publisher, and if the system's members are opened concurrently */
     Opened open(String peerClass, Peer.Setup setup, Path positionsFile, @Nullable JsonNode publisherContact)
             throws Exception {
         Peer opened = Peer.create(peerClass);
         peer = opened;
-        subscriber = setup.index() - 1;
+        subscriberIndex = setup.index() - 1;
         Positions shared = Positions.open(positionsFile, setup.subscribers());
         positions = setup.publishes() ? null : shared;
         JsonNode contact =
@@ -44,7 +44,7 @@ final class PeerHost implements Worker.WithChildren {
     private void reached(long next) {
         Positions shared = positions;
         if (shared != null) {
-            shared.reached(subscriber, next);
+            shared.set(subscriberIndex, next);
         }
     }
 
@@ -55,14 +55,14 @@ final class PeerHost implements Worker.WithChildren {
     /** Like {@link #tally}, but throws the exception that stopped the publisher, if any. */
     Tally checkedTally() throws Exception {
         if (publisher != null) {
-            publisher.check();
+            publisher.throwIfFailed();
         }
         return tally;
     }
 
     /** Waits for the messages numbered below {@code end}, and returns the counts of lost, repeated and reordered messages. */
     Tally.Anomalies drain(long end) {
-        Await.until(DRAIN_TIMEOUT, POLL_INTERVAL, () -> tally.reached(end));
+        Await.until(DRAIN_TIMEOUT, POLL_INTERVAL, () -> tally.hasReached(end));
         return tally.anomalies(end);
     }
 

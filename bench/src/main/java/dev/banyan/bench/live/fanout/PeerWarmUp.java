@@ -25,7 +25,7 @@ public final class PeerWarmUp {
      */
     public static void run(Path directory) {
         for (Contestant rival : RIVALS) {
-            if (rival.obstacle().isEmpty()) {
+            if (rival.unavailableReason().isEmpty()) {
                 try {
                     exercise(rival, directory);
                 } catch (Exception e) {

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
  */
 final class Positions {
     /** Each subscriber has its own cache line, which avoids false sharing. */
-    private static final int LINE_BYTES = 64;
+    private static final int CACHE_LINE_BYTES = 64;
 
     private static final VarHandle LONG = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -32,20 +32,20 @@ final class Positions {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return new Positions(
-                    channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) subscribers * LINE_BYTES), subscribers);
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) subscribers * CACHE_LINE_BYTES), subscribers);
         }
     }
 
     /** Sets the position of the subscriber with this zero-based index to its highest received message number plus one. */
-    void reached(int subscriber, long next) {
-        LONG.setRelease(memory, subscriber * LINE_BYTES, next);
+    void set(int subscriber, long next) {
+        LONG.setRelease(memory, subscriber * CACHE_LINE_BYTES, next);
     }
 
     /** Returns the smallest position. */
     long slowest() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < subscribers; i++) {
-            least = Math.min(least, (long) LONG.getAcquire(memory, i * LINE_BYTES));
+            least = Math.min(least, (long) LONG.getAcquire(memory, i * CACHE_LINE_BYTES));
         }
         return least;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Publishes numbered messages on its own thread, at a given {@link Pace}. */
 final class Publisher {
     /** Linux's default timer slack, and so the shortest effective sleep. */
-    private static final long ROOM_CHECK_NANOS = 50_000;
+    private static final long POLL_NANOS = 50_000;
     /** Publishing fails if the window is full and the slowest subscriber makes no progress for this long. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -22,7 +22,7 @@ final class Publisher {
     private @Nullable Thread thread;
     private volatile boolean stopped;
     private volatile @Nullable Exception failure;
-    private long number;
+    private long nextNumber;
     private long slowest;
 
     Publisher(Peer peer, int sizeBytes, Positions positions) {
@@ -34,7 +34,7 @@ final class Publisher {
     /** Starts publishing. Every subscriber must have set its position. */
     void start(Pace pace) {
         stopped = false;
-        thread = Parallel.daemon("publisher", () -> run(pace));
+        thread = Parallel.startDaemon("publisher", () -> run(pace));
     }
 
     private void run(Pace pace) {
@@ -87,40 +87,40 @@ final class Publisher {
      * @throws IOException if a subscriber stalls
      */
     private boolean awaitRoom(int aheadMax) throws Exception {
-        if (aheadMax == 0 || number - slowest < aheadMax) {
+        if (aheadMax == 0 || nextNumber - slowest < aheadMax) {
             return true;
         }
         slowest = positions.slowest();
-        if (number - slowest < aheadMax) {
+        if (nextNumber - slowest < aheadMax) {
             return true;
         }
         peer.flush();
         long since = System.nanoTime();
         while (!stopped) {
-            LockSupport.parkNanos(ROOM_CHECK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             long before = slowest;
             slowest = positions.slowest();
-            if (number - slowest < aheadMax) {
+            if (nextNumber - slowest < aheadMax) {
                 return true;
             }
             if (slowest > before) {
                 since = System.nanoTime();
             } else if (System.nanoTime() - since > STALL_TIMEOUT.toNanos()) {
                 throw new IOException("a subscriber received nothing for " + STALL_TIMEOUT.toSeconds() + " s while "
-                        + (number - slowest) + " messages were in flight; they were lost");
+                        + (nextNumber - slowest) + " messages were in flight; they were lost");
             }
         }
         return false;
     }
 
     private void publish(long sentNanos) throws Exception {
-        MessageLayout.write(message, 0, number++, sentNanos);
+        MessageLayout.write(message, 0, nextNumber++, sentNanos);
         message.clear();
         peer.publish(message);
     }
 
     /** Throws the exception that ended the publishing thread, if any. */
-    void check() throws Exception {
+    void throwIfFailed() throws Exception {
         Exception failed = failure;
         if (failed != null) {
             throw failed;
@@ -134,7 +134,7 @@ final class Publisher {
         if (running != null) {
             running.join();
         }
-        check();
-        return number;
+        throwIfFailed();
+        return nextNumber;
     }
 }

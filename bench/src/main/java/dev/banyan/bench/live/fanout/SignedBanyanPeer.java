@@ -3,7 +3,7 @@ package dev.banyan.bench.live.fanout;
 /** As {@link TlsBanyanPeer}, but the subscribers accept only signed messages. */
 public final class SignedBanyanPeer extends TlsBanyanPeer {
     @Override
-    String restricted() {
+    String restrictedTopics() {
         return ">";
     }
 }

@@ -17,7 +17,7 @@ final class Tally implements Peer.Receiver {
     private SequenceCheck sequence = new SequenceCheck(0);
     private final AtomicInteger waiters = new AtomicInteger();
     private final LongConsumer progress;
-    private boolean timed;
+    private boolean recordsLatency;
     private long firstNumber;
     private boolean begun;
     private long firstAtNanos;
@@ -42,10 +42,10 @@ final class Tally implements Peer.Receiver {
     record Anomalies(long lost, long repeated, long reordered) {}
 
     /** Begins a turn whose first message has this number. */
-    void expect(long first) {
+    void beginTurn(long first) {
         locked(() -> {
             sequence = new SequenceCheck(first);
-            timed = false;
+            recordsLatency = false;
             latencies.clear();
             firstNumber = first;
             progress.accept(first);
@@ -71,15 +71,15 @@ final class Tally implements Peer.Receiver {
             begun = true;
             firstAtNanos = System.nanoTime();
         }
-        if (sequence.accept(number) && timed) {
+        if (sequence.accept(number) && recordsLatency) {
             latencies.add(System.nanoTime() - MessageLayout.sentNanos(buffer, offset));
         }
         progress.accept(sequence.next());
     }
 
-    State begin(boolean withLatencies) {
+    State beginMeasurement(boolean withLatencies) {
         return locked(() -> {
-            timed = withLatencies;
+            recordsLatency = withLatencies;
             latencies.clear();
             return state("");
         });
@@ -88,7 +88,7 @@ final class Tally implements Peer.Receiver {
     /** Ends the measurement window. */
     State end() {
         return locked(() -> {
-            timed = false;
+            recordsLatency = false;
             return state(latencies.encoded());
         });
     }
@@ -98,7 +98,7 @@ final class Tally implements Peer.Receiver {
     }
 
     /** Returns whether the message before {@code end}, or a later one, has arrived. */
-    boolean reached(long end) {
+    boolean hasReached(long end) {
         return locked(() -> sequence.next() >= end);
     }
 

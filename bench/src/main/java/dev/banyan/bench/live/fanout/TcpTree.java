@@ -56,7 +56,7 @@ public final class TcpTree implements Peer {
         }
         if (parent != null) {
             SocketChannel from = parent;
-            Parallel.daemon("relay", () -> relay(from));
+            Parallel.startDaemon("relay", () -> relay(from));
         }
     }
 
@@ -71,13 +71,13 @@ public final class TcpTree implements Peer {
                 writeAll(child, buffer);
             }
             buffer.position(0);
-            count(buffer, to);
+            deliver(buffer, to);
             forwardedBytes = buffer.remaining();
             buffer.compact();
         }
     }
 
-    private static void count(ByteBuffer buffer, Receiver to) {
+    private static void deliver(ByteBuffer buffer, Receiver to) {
         while (buffer.remaining() >= LENGTH_BYTES) {
             int length = buffer.getInt(buffer.position());
             if (buffer.remaining() < LENGTH_BYTES + length) {

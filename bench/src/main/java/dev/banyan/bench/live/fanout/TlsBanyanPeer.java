@@ -6,12 +6,14 @@ import java.util.Map;
 /** As {@link BanyanPeer}, with certificates. The subscribers restrict only an unused topic, so the measured messages need no signatures. */
 public class TlsBanyanPeer extends BanyanPeer {
     /** Returns the pattern of the topics that only the publisher may use. */
-    String restricted() {
+    String restrictedTopics() {
         return "other";
     }
 
     @Override
     Map<String, Object> settings(Setup own) {
-        return own.publishes() ? Map.of() : Map.of("banyan.topic.from", Map.of(restricted(), List.of(nameOf(0))));
+        return own.publishes()
+                ? Map.of()
+                : Map.of("banyan.topic.from", Map.of(restrictedTopics(), List.of(nodeName(0))));
     }
 }

@@ -17,14 +17,14 @@ final class DelayingProxy implements AutoCloseable {
     private final ServerSocketChannel listening = Loopback.listen();
 
     DelayingProxy(int targetPort, Duration roundTrip) throws IOException {
-        Parallel.daemon(
+        Parallel.startDaemon(
                 "proxy",
-                () -> untilClosed(() -> {
+                () -> runQuietly(() -> {
                     while (listening.isOpen()) {
                         SocketChannel client = listening.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
                         SocketChannel server = Loopback.connect(targetPort);
-                        Parallel.daemon("requests", () -> untilClosed(() -> copy(client, server, roundTrip)));
-                        Parallel.daemon("responses", () -> untilClosed(() -> copy(server, client, Duration.ZERO)));
+                        Parallel.startDaemon("requests", () -> runQuietly(() -> copy(client, server, roundTrip)));
+                        Parallel.startDaemon("responses", () -> runQuietly(() -> copy(server, client, Duration.ZERO)));
                     }
                 }));
     }
@@ -33,7 +33,7 @@ final class DelayingProxy implements AutoCloseable {
         return Loopback.port(listening);
     }
 
-    private static void untilClosed(Parallel.Task work) {
+    private static void runQuietly(Parallel.Task work) {
         try {
             work.run();
         } catch (IOException e) {

@@ -46,8 +46,8 @@ public final class FetchBench {
             throws IOException {
         try (Testbed testbed = new Testbed(installation)) {
             switch (benchCase) {
-                case GET -> new GetCases(testbed, rounds, options.sizeBytes()).unlimited();
-                case RANGES -> new GetCases(testbed, rounds, options.sizeBytes() / 2).limited();
+                case GET -> new GetCases(testbed, rounds, options.sizeBytes()).measureUnlimited();
+                case RANGES -> new GetCases(testbed, rounds, options.sizeBytes() / 2).measureRateLimited();
                 case SEND -> new SendCase(testbed, rounds, options.sizeBytes()).run(false);
                 case IMAGE -> new ImageCase(testbed, rounds, options.layers()).run();
             }

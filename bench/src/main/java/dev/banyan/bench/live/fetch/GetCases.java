@@ -33,21 +33,21 @@ final class GetCases {
     }
 
     /** Measures one node that gets the file first from the origin, and then from its cache. */
-    void unlimited() throws IOException {
+    void measureUnlimited() throws IOException {
         startOrigin(0);
         StandaloneNode node = node(0);
         rounds.run("get", round -> {
-            double start = testbed.time(node, "status");
-            double curl = verified(Rounds.time(
+            double start = testbed.timeCommand(node, "status");
+            double curl = verifyOutput(Rounds.timeCommand(
                     "sh",
                     "-c",
                     "curl -fs --noproxy '*' \"$0\" | tee \"$1\" | openssl dgst -sha256",
                     url("curl"),
                     output));
-            double cold = verified(testbed.time(node, "get", url("file-" + round), "-o", output));
-            double copy =
-                    verified(Rounds.time("sh", "-c", "cp \"$0\" \"$1\" && openssl dgst -sha256 \"$1\"", file, output));
-            double cached = verified(testbed.time(node, "get", url("file-" + round), "-o", output));
+            double cold = verifyOutput(testbed.timeCommand(node, "get", url("file-" + round), "-o", output));
+            double copy = verifyOutput(
+                    Rounds.timeCommand("sh", "-c", "cp \"$0\" \"$1\" && openssl dgst -sha256 \"$1\"", file, output));
+            double cached = verifyOutput(testbed.timeCommand(node, "get", url("file-" + round), "-o", output));
             rounds.record("get (s)", cold, "curl | tee | openssl", curl);
             rounds.record("get minus command start (s)", cold - start, "curl | tee | openssl", curl);
             rounds.record("get from the cache (s)", cached, "cp; openssl", copy);
@@ -55,37 +55,40 @@ final class GetCases {
     }
 
     /** With an origin that limits each connection's rate, compares one node with curl, and then runs several nodes together. */
-    void limited() throws IOException {
+    void measureRateLimited() throws IOException {
         startOrigin(CONNECTION_BYTES_PER_SECOND);
         List<StandaloneNode> nodes = new ArrayList<>();
         for (int index = 0; index < SHARING_NODES; index++) {
             nodes.add(node(index));
         }
         rounds.run("ranges", round -> {
-            double get = verified(testbed.time(nodes.get(0), "get", url("file-" + round), "-o", output));
+            double get = verifyOutput(testbed.timeCommand(nodes.get(0), "get", url("file-" + round), "-o", output));
             if (round > 0) {
                 rounds.record(
                         "get, 20 MB/s per connection (s)",
                         get,
                         "curl",
-                        verified(Rounds.time("curl", "-fs", "--noproxy", "*", "-o", output, url("curl"))));
+                        verifyOutput(Rounds.timeCommand("curl", "-fs", "--noproxy", "*", "-o", output, url("curl"))));
             }
             getTogether(nodes, "shared-" + round);
             rounds.record(
-                    "origin copies for " + SHARING_NODES + " nodes", copiesSent("shared-" + round), "one copy", 1);
+                    "origin copies for " + SHARING_NODES + " nodes",
+                    copiesFromOrigin("shared-" + round),
+                    "one copy",
+                    1);
         });
     }
 
     private void getTogether(List<StandaloneNode> nodes, String name) throws IOException {
         Function<StandaloneNode, Path> copy =
                 node -> testbed.path("output-" + node.launcher().name());
-        Parallel.forEach(nodes, node -> testbed.time(node, "get", url(name), "-o", copy.apply(node)));
+        Parallel.forEach(nodes, node -> testbed.timeCommand(node, "get", url(name), "-o", copy.apply(node)));
         for (StandaloneNode node : nodes) {
             Rounds.verifyAndDelete(file, copy.apply(node));
         }
     }
 
-    private double copiesSent(String name) throws IOException {
+    private double copiesFromOrigin(String name) throws IOException {
         String prefix = "/" + name + " ";
         try (Stream<String> lines = Files.lines(testbed.path("access.log"))) {
             return lines.filter(line -> line.startsWith(prefix))
@@ -101,7 +104,7 @@ final class GetCases {
     }
 
     /** Verifies and deletes the downloaded file, and returns the argument. */
-    private double verified(double seconds) throws IOException {
+    private double verifyOutput(double seconds) throws IOException {
         Rounds.verifyAndDelete(file, output);
         return seconds;
     }
@@ -123,6 +126,6 @@ final class GetCases {
                   server { listen 127.0.0.1:%d; root .; limit_rate %d; try_files /file =404; }
                 }
                 """.formatted(port, bytesPerSecond));
-        testbed.server(port, "nginx", "-p", testbed.path("").toString(), "-c", config.toString());
+        testbed.startServer(port, "nginx", "-p", testbed.path("").toString(), "-c", config.toString());
     }
 }

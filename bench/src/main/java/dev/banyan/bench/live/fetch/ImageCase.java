@@ -46,7 +46,7 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
                 storage: {filesystem: {rootdirectory: "%s"}}
                 http: {addr: "127.0.0.1:%d"}
                 """.formatted(testbed.path("registry"), port));
-        testbed.server(port, "docker-registry", "serve", config.toString());
+        testbed.startServer(port, "docker-registry", "serve", config.toString());
         return port;
     }
 
@@ -65,7 +65,7 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
         // skopeo writes this format with six parallel requests. Use a new directory, because skopeo skips blobs that
         // exist.
         Path layout = Files.createTempDirectory(testbed.path(""), "pulled");
-        return Rounds.time(
+        return Rounds.timeCommand(
                 "skopeo",
                 "--insecure-policy",
                 "copy",
@@ -91,7 +91,7 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
             contents.add(content);
         }
         Path layout = OciImage.write(testbed.path(name), contents, true).layout();
-        Rounds.time(
+        Rounds.timeCommand(
                 "skopeo",
                 "--insecure-policy",
                 "copy",

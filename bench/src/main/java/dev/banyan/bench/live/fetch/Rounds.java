@@ -37,7 +37,7 @@ final class Rounds {
 
     void run(String name, Round round) throws IOException {
         for (number = 0; number <= count; number++) {
-            watcher.doing(number, count + 1, name + (number == 0 ? ", warm-up" : ", round " + number));
+            watcher.progress(number, count + 1, name + (number == 0 ? ", warm-up" : ", round " + number));
             round.run(number);
         }
     }
@@ -60,7 +60,7 @@ final class Rounds {
     }
 
     /** Runs a command, and returns its wall-clock time in seconds. */
-    static double time(Object... command) {
+    static double timeCommand(Object... command) {
         long startNanos = System.nanoTime();
         Shell.run(COMMAND_TIMEOUT, Shell.words(command));
         return (System.nanoTime() - startNanos) / 1e9;
@@ -68,7 +68,7 @@ final class Rounds {
 
     /** Fails unless the copy equals the original, and deletes the copy. */
     static void verifyAndDelete(Path original, Path copy) throws IOException {
-        time("cmp", original, copy);
+        timeCommand("cmp", original, copy);
         Files.delete(copy);
     }
 }

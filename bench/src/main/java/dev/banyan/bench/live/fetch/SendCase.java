@@ -38,10 +38,10 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
         rounds.run(name, round -> {
             double baseline = socketCopy(sender, receiver, file);
             double before = testbed.cpuSeconds();
-            testbed.time(source, "send", file, "--name", "file-" + round);
+            testbed.timeCommand(source, "send", file, "--name", "file-" + round);
             rounds.record(name + " (CPU s)", testbed.cpuSeconds() - before, "plain socket copy with SHA-256", baseline);
             Path copy = received.resolve("file-" + round);
-            Rounds.time("cmp", file, copy);
+            Rounds.timeCommand("cmp", file, copy);
             // Truncate the copy: the member keeps it open to serve late joiners, so deleting it would not free its
             // memory.
             Files.write(copy, new byte[0]);

@@ -60,8 +60,8 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Runs a Banyan command at a node, and returns its wall-clock time in seconds. */
-    double time(StandaloneNode node, Object... arguments) {
-        return Rounds.time(node.launcher().command(arguments));
+    double timeCommand(StandaloneNode node, Object... arguments) {
+        return Rounds.timeCommand(node.launcher().command(arguments));
     }
 
     /** Returns the CPU time that all nodes have used, in seconds. */
@@ -77,7 +77,7 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Starts a server, and waits until it accepts connections on the port. */
-    void server(int port, String program, String... arguments) {
+    void startServer(int port, String program, String... arguments) {
         ChildProcess server =
                 harness.start(program, Shell.words(Programs.find(program).orElseThrow(), List.of(arguments)));
         server.awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> {

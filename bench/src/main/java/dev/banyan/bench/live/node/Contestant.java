@@ -33,8 +33,8 @@ public enum Contestant {
     }
 
     /** Returns why this contestant cannot run, and the remedy; empty if it can. */
-    Optional<String> obstacle() {
-        return mainClass.isEmpty() ? Optional.empty() : Contestants.missingClass(mainClass);
+    Optional<String> unavailableReason() {
+        return mainClass.isEmpty() ? Optional.empty() : Contestants.problemIfMissing(mainClass);
     }
 
     /** Returns the system with this label, or throws an {@link IllegalArgumentException}. */

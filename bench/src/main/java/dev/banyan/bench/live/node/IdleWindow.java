@@ -14,26 +14,26 @@ import java.util.regex.Pattern;
  * @param seconds the length of the window
  * @param threads each thread's activity, by the operating system's thread ID
  */
-record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
+record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     private static final int SHOWN_THREADS = 12;
     private static final int DIGITS = 3;
     private static final double NANOS_PER_PERCENT = 1e7;
     private static final String UNKNOWN = "exited or unnamed";
-    private static final Pattern NUMBERS = Pattern.compile("[-#]?\\d+(?=\\D*$)");
+    private static final Pattern LAST_NUMBER = Pattern.compile("[-#]?\\d+(?=\\D*$)");
 
-    static IdleWindow between(ProcessWork begin, ProcessWork end) {
+    static IdleWindow between(ProcessCounters begin, ProcessCounters end) {
         return new IdleWindow((end.atNanos() - begin.atNanos()) / 1e9, end.since(begin));
     }
 
-    private ThreadWork total() {
-        return threads.values().stream().reduce(ThreadWork.NONE, ThreadWork::plus);
+    private ThreadCounters total() {
+        return threads.values().stream().reduce(ThreadCounters.NONE, ThreadCounters::plus);
     }
 
     double cpuPercent() {
         return cpuPercent(total());
     }
 
-    private double cpuPercent(ThreadWork work) {
+    private double cpuPercent(ThreadCounters work) {
         return work.cpuNanos() / seconds / NANOS_PER_PERCENT;
     }
 
@@ -42,8 +42,8 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
     }
 
     /** Returns the thread pools that woke most often, given the known thread names by ID. */
-    List<NodeCosts.Threads> busiest(Map<Long, String> names) {
-        Map<String, List<ThreadWork>> pools = new TreeMap<>();
+    List<NodeCosts.Threads> busiestPools(Map<Long, String> names) {
+        Map<String, List<ThreadCounters>> pools = new TreeMap<>();
         threads.forEach((thread, work) -> pools.computeIfAbsent(
                         kind(names.getOrDefault(thread, UNKNOWN)), any -> new ArrayList<>())
                 .add(work));
@@ -55,8 +55,8 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
                 .toList();
     }
 
-    private NodeCosts.Threads figures(String name, List<ThreadWork> all) {
-        ThreadWork work = all.stream().reduce(ThreadWork.NONE, ThreadWork::plus);
+    private NodeCosts.Threads figures(String name, List<ThreadCounters> all) {
+        ThreadCounters work = all.stream().reduce(ThreadCounters.NONE, ThreadCounters::plus);
         return new NodeCosts.Threads(
                 name,
                 all.size(),
@@ -66,6 +66,6 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
 
     /** Removes the last number from a thread's name, which leaves the name of its pool. */
     static String kind(String name) {
-        return NUMBERS.matcher(name).replaceFirst("");
+        return LAST_NUMBER.matcher(name).replaceFirst("");
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Inspects another JVM with {@code jcmd}. That puts load on the JVM, so other measurements must come first. */
 public final class JvmTools {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
-    private static final Pattern CLASSES =
+    private static final Pattern LOADED =
             Pattern.compile("(?m)^java\\.cls\\.(loadedClasses|sharedLoadedClasses)=(\\d+)");
     private static final Pattern UNLOADED =
             Pattern.compile("(?m)^java\\.cls\\.(unloadedClasses|sharedUnloadedClasses)=(\\d+)");
@@ -25,7 +25,7 @@ public final class JvmTools {
     private static final Pattern CLUSTER_CLASS =
             Pattern.compile("(?m)^[-| ]*org\\.apache\\.pekko\\.(remote|cluster)\\.");
 
-    private final Path jcmd = Programs.ofJdk("jcmd");
+    private final Path jcmd = Programs.jdkTool("jcmd");
 
     /** Forces a garbage collection, and returns the size of the live objects. Empty without a {@code jcmd}. */
     public Optional<Long> liveHeapBytes(long pid) {
@@ -40,7 +40,7 @@ public final class JvmTools {
 
     /** Returns the number of loaded classes. Empty without a {@code jcmd}. */
     Optional<Long> loadedClasses(long pid) {
-        return runJcmd(pid, "PerfCounter.print").map(output -> sum(CLASSES, output) - sum(UNLOADED, output));
+        return runJcmd(pid, "PerfCounter.print").map(output -> sum(LOADED, output) - sum(UNLOADED, output));
     }
 
     /** Returns the number of loaded classes of Pekko Remote and Pekko Cluster. Empty without a {@code jcmd}. */

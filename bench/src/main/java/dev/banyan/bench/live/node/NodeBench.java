@@ -34,7 +34,7 @@ public final class NodeBench {
 
         if (contestants.values().stream()
                 .noneMatch(figures -> figures.failures().isEmpty())) {
-            throw new BenchException("all systems failed: " + failures());
+            throw new BenchException("all systems failed: " + describeFailures());
         }
         return new NodeReport(
                 options.nodes(),
@@ -46,7 +46,7 @@ public final class NodeBench {
     }
 
     private void measure(Contestant contestant, Installation installation) {
-        Optional<String> obstacle = contestant.obstacle();
+        Optional<String> obstacle = contestant.unavailableReason();
         if (obstacle.isPresent()) {
             watcher.note(contestant.label() + " is skipped: " + obstacle.get());
             contestants.put(contestant.label(), NodeCosts.failed("skipped: " + obstacle.get()));
@@ -57,7 +57,7 @@ public final class NodeBench {
                 contestant,
                 options,
                 installation,
-                what -> watcher.doing(done, options.contestants().size(), contestant.label() + ", " + what))) {
+                what -> watcher.progress(done, options.contestants().size(), contestant.label() + ", " + what))) {
             contestants.put(contestant.label(), turn.measure());
             measureCommands(turn);
         } catch (BenchException | IOException e) {
@@ -84,7 +84,7 @@ public final class NodeBench {
         }
     }
 
-    private String failures() {
+    private String describeFailures() {
         return contestants.entrySet().stream()
                 .map(each ->
                         each.getKey() + ": " + String.join("; ", each.getValue().failures()))

@@ -42,7 +42,7 @@ final class NodeTurn implements AutoCloseable {
                     process,
                     address,
                     process.secondsSinceStart(),
-                    ProcessWork.of(process.pid())
+                    ProcessCounters.of(process.pid())
                             .map(work -> work.total().cpuNanos() / 1e9)
                             .orElse(Double.NaN));
         }
@@ -86,7 +86,7 @@ final class NodeTurn implements AutoCloseable {
         members.forEach(member -> member.process().requireAlive());
         nodes.forEach(node -> node.process().requireAlive());
         progress.accept("measuring memory");
-        return figures(idle);
+        return collectCosts(idle);
     }
 
     private Member start(String name) {
@@ -96,7 +96,7 @@ final class NodeTurn implements AutoCloseable {
                     name,
                     NodeHandle.edgeSettings(nodes.get(0)
                             .admin()
-                            .json("/v1/status")
+                            .getJson("/v1/status")
                             .path("dataAddress")
                             .asText()));
         }
@@ -119,12 +119,12 @@ final class NodeTurn implements AutoCloseable {
     /** Returns one window for each member; none if the system does not report threads. */
     private List<IdleWindow> watchIdle() {
         Pause.of(options.settling());
-        List<Optional<ProcessWork>> begin =
-                members.stream().map(member -> ProcessWork.of(member.pid())).toList();
+        List<Optional<ProcessCounters>> begin =
+                members.stream().map(member -> ProcessCounters.of(member.pid())).toList();
         Pause.of(options.window());
         List<IdleWindow> windows = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
-            Optional<ProcessWork> end = ProcessWork.of(members.get(i).pid());
+            Optional<ProcessCounters> end = ProcessCounters.of(members.get(i).pid());
             if (begin.get(i).isPresent() && end.isPresent()) {
                 windows.add(IdleWindow.between(begin.get(i).get(), end.get()));
             }
@@ -132,7 +132,7 @@ final class NodeTurn implements AutoCloseable {
         return windows;
     }
 
-    private NodeCosts figures(List<IdleWindow> idle) {
+    private NodeCosts collectCosts(List<IdleWindow> idle) {
         List<Long> pids = members.stream().map(Member::pid).toList();
         // Read this first, because running jcmd increases the members' memory use.
         List<Long> resident = pids.stream()
@@ -162,7 +162,7 @@ final class NodeTurn implements AutoCloseable {
                         .flatMap(pid -> tools.clusterClasses(pid).stream())
                         .toList()),
                 summary(idle.stream().map(window -> window.threads().size()).toList()),
-                idle.isEmpty() ? List.of() : idle.get(idle.size() - 1).busiest(tools.threadNames(last)),
+                idle.isEmpty() ? List.of() : idle.get(idle.size() - 1).busiestPools(tools.threadNames(last)),
                 List.of());
     }
 
@@ -177,7 +177,7 @@ final class NodeTurn implements AutoCloseable {
             StandaloneNode node = nodes.get(nodes.size() - 1);
             progress.accept("measuring status requests");
             commands.put("banyan status", node.launcher().command("status"));
-            commands.put("curl", Shell.words(node.admin().curl("/v1/status"), "--fail"));
+            commands.put("curl", Shell.words(node.admin().curlCommand("/v1/status"), "--fail"));
         }
         return commands;
     }

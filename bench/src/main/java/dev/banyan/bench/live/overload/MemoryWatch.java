@@ -23,7 +23,7 @@ final class MemoryWatch {
             .toList();
     private final List<BufferPoolMXBean> directPools = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
     private long heapMax;
-    private long keptMax;
+    private long liveHeapMax;
     private long directMax;
 
     /**
@@ -44,14 +44,15 @@ final class MemoryWatch {
         heapMax = Math.max(
                 heapMax,
                 ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-        keptMax = Math.max(
-                keptMax, heapPools.stream().mapToLong(MemoryWatch::kept).sum());
+        liveHeapMax = Math.max(
+                liveHeapMax,
+                heapPools.stream().mapToLong(MemoryWatch::usedAfterGc).sum());
         long jdk =
                 directPools.stream().mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
         directMax = Math.max(directMax, jdk + Math.max(0, PlatformDependent.usedDirectMemory()));
     }
 
-    private static long kept(MemoryPoolMXBean pool) {
+    private static long usedAfterGc(MemoryPoolMXBean pool) {
         MemoryUsage usage = pool.getCollectionUsage();
         return usage == null ? 0 : usage.getUsed();
     }
@@ -59,9 +60,9 @@ final class MemoryWatch {
     /** Returns the peaks since the previous call. */
     synchronized Peak peak() {
         sample();
-        Peak peak = new Peak(heapMax, keptMax, directMax);
+        Peak peak = new Peak(heapMax, liveHeapMax, directMax);
         heapMax = 0;
-        keptMax = 0;
+        liveHeapMax = 0;
         directMax = 0;
         return peak;
     }

@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
 public final class OverloadBench {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final int SUBSCRIBER_JVMS = 2;
-    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SLOW_LISTENER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MEGABYTE = 1L << 20;
 
     private final OverloadOptions options;
@@ -38,7 +38,7 @@ public final class OverloadBench {
         try (Harness harness = new Harness()) {
             int children = options.children();
             int sizeBytes = options.sizeBytes();
-            watcher.doing(0, Step.values().length, "starting " + children + " children");
+            watcher.progress(0, Step.values().length, "starting " + children + " children");
             Worker<OverloadedNode> publisher = harness.startWorker(
                     "publisher",
                     Jvm.tuned("-Xmx" + options.heapMegabytes() + "m", "-XX:+ExitOnOutOfMemoryError"),
@@ -78,12 +78,12 @@ public final class OverloadBench {
     private boolean runPhases(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
         try {
             for (Step step : Step.values()) {
-                watcher.doing(
+                watcher.progress(
                         step.ordinal(),
                         Step.values().length,
                         "children " + step.name().toLowerCase(Locale.ROOT));
                 prepare(step, subscriberJvms);
-                phases.add(phase(step, publisher));
+                phases.add(measurePhase(step, publisher));
             }
 
             return true;
@@ -99,7 +99,7 @@ public final class OverloadBench {
     private static void prepare(Step step, List<Worker<Subscribers>> subscriberJvms) {
         switch (step) {
             case FAST -> setDelay(subscriberJvms, 0);
-            case SLOW -> setDelay(subscriberJvms, SLOW_NANOS);
+            case SLOW -> setDelay(subscriberJvms, SLOW_LISTENER_NANOS);
             case FROZEN -> subscriberJvms.forEach(jvm -> jvm.process().freeze());
             case THAWED -> {
                 subscriberJvms.forEach(jvm -> jvm.process().thaw());
@@ -112,9 +112,9 @@ public final class OverloadBench {
         Worker.runAll(subscriberJvms, jvm -> jvm.setDelay(nanos));
     }
 
-    private OverloadReport.Phase phase(Step step, Worker<OverloadedNode> publisher) {
+    private OverloadReport.Phase measurePhase(Step step, Worker<OverloadedNode> publisher) {
         Reading<OverloadedNode.Sample> begin = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
-        Pause.of(options.phase());
+        Pause.of(options.phaseDuration());
         Reading<OverloadedNode.Sample> end = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
         MemoryWatch.Peak peak = end.value().peak();
         return new OverloadReport.Phase(

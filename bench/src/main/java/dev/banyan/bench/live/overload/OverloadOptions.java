@@ -84,7 +84,7 @@ public record OverloadOptions(
         return megabytes(heap);
     }
 
-    Duration phase() {
+    Duration phaseDuration() {
         return BenchOptions.ofSeconds(seconds);
     }
 

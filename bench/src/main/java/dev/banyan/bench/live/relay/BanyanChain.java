@@ -101,7 +101,7 @@ final class BanyanChain {
         }
 
         @Override
-        public void send(int sizeBytes) {
+        public void startSending(int sizeBytes) {
             publisher().flood(sizeBytes);
         }
 
@@ -111,7 +111,7 @@ final class BanyanChain {
         }
 
         @Override
-        public long bytes() {
+        public long receivedBytes() {
             return bytes;
         }
     }

@@ -9,21 +9,21 @@ import java.util.function.IntConsumer;
 final class Chain {
     /** Sends messages as fast as the relay accepts them. */
     interface Source {
-        void send(int sizeBytes);
+        void startSending(int sizeBytes);
 
         void stop() throws InterruptedException;
     }
 
     interface Leaf {
         /** Returns the message bytes that have arrived so far. */
-        long bytes();
+        long receivedBytes();
     }
 
     private final Worker<? extends Source> source;
     private final Worker<?> relay;
     private final List<? extends Worker<? extends Leaf>> leaves;
     private final IntConsumer activate;
-    private int active;
+    private int activeLeaves;
 
     /** @param activate makes the leaf with this index receive messages; initially, none does */
     Chain(
@@ -39,14 +39,14 @@ final class Chain {
 
     /** Activates leaves until there are this many. The fan-out cannot shrink. */
     void growTo(int fanOut) {
-        while (active < fanOut) {
-            activate.accept(active++);
+        while (activeLeaves < fanOut) {
+            activate.accept(activeLeaves++);
         }
     }
 
     /** Runs an action while the source sends messages. */
     void whileSending(int sizeBytes, Runnable action) {
-        source.run(host -> host.send(sizeBytes));
+        source.run(host -> host.startSending(sizeBytes));
         try {
             action.run();
         } finally {
@@ -58,8 +58,8 @@ final class Chain {
         return relay;
     }
 
-    /** Returns the {@link Leaf#bytes} of the active leaves. */
+    /** Returns the {@link Leaf#receivedBytes} of the active leaves. */
     List<Reading<Long>> readLeaves() {
-        return Worker.<Leaf, Long>measureAll(leaves.subList(0, active), Leaf::bytes, Worker.TIMEOUT);
+        return Worker.<Leaf, Long>measureAll(leaves.subList(0, activeLeaves), Leaf::receivedBytes, Worker.TIMEOUT);
     }
 }

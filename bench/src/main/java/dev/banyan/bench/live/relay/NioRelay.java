@@ -17,7 +17,7 @@ final class NioRelay implements SocketChain.Relay {
     private final List<SocketChannel> children = new CopyOnWriteArrayList<>();
 
     NioRelay() throws IOException {
-        Parallel.daemon("relay", this::relay);
+        Parallel.startDaemon("relay", this::relay);
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class RelayBench {
 
     private final RelayOptions options;
     private final Watcher watcher;
-    private int done;
+    private int turnsDone;
 
     public RelayBench(RelayOptions options, Watcher watcher) {
         this.options = options;
@@ -67,7 +67,7 @@ public final class RelayBench {
 
     private Map<String, List<RelayTurn>> measure(RelayOptions.CellKey key, Map<String, Chain> chains) {
         Map<String, List<RelayTurn>> turns = new LinkedHashMap<>();
-        Duration warmUp = done == 0 ? FIRST_WARM_UP_MAX : NEXT_WARM_UP_MAX;
+        Duration warmUp = turnsDone == 0 ? FIRST_WARM_UP_MAX : NEXT_WARM_UP_MAX;
         for (Map.Entry<String, Chain> each : chains.entrySet()) {
             progress("warming up " + each.getKey());
             Chain chain = each.getValue();
@@ -79,24 +79,25 @@ public final class RelayBench {
                 progress(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
                 Chain chain = each.getValue();
                 List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), any -> new ArrayList<>());
-                chain.whileSending(key.sizeBytes(), () -> own.add(window(chain)));
-                done++;
+                chain.whileSending(key.sizeBytes(), () -> own.add(measureTurn(chain)));
+                turnsDone++;
             }
         }
         return turns;
     }
 
-    private RelayTurn window(Chain chain) {
+    private RelayTurn measureTurn(Chain chain) {
         Pause.of(WARM_UP);
         List<Reading<Long>> leavesBegin = chain.readLeaves();
         Reading<?> relayBegin = chain.relay().reading();
-        Pause.of(options.window());
+        Pause.of(options.measurementTime());
         List<Reading<Long>> leavesEnd = chain.readLeaves();
         Reading<?> relayEnd = chain.relay().reading();
         return RelayTurn.between(relayBegin, relayEnd, leavesBegin, leavesEnd);
     }
 
     private void progress(String what) {
-        watcher.doing(done, options.cells().size() * options.contestants().size() * options.rounds(), what);
+        watcher.progress(
+                turnsDone, options.cells().size() * options.contestants().size() * options.rounds(), what);
     }
 }

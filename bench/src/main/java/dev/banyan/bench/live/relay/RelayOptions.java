@@ -85,8 +85,9 @@ public record RelayOptions(
     /** One combination of message size and number of leaves below the relay. */
     public record CellKey(int sizeBytes, int fanOut) {}
 
-    static final List<CellKey> USUAL = List.of(new CellKey(65_536, 1), new CellKey(65_536, 4), new CellKey(1024, 1));
-    static final List<CellKey> FULL = combinations(List.of(65_536, 1024, 100), List.of(1, 2, 4));
+    static final List<CellKey> DEFAULT_CELLS =
+            List.of(new CellKey(65_536, 1), new CellKey(65_536, 4), new CellKey(1024, 1));
+    static final List<CellKey> FULL_CELLS = combinations(List.of(65_536, 1024, 100), List.of(1, 2, 4));
 
     public RelayOptions {
         if (contestants.isEmpty()) {
@@ -110,7 +111,7 @@ public record RelayOptions(
 
     /** Returns the combinations to measure, in the order of the report. */
     List<CellKey> cells() {
-        List<CellKey> defaults = full ? FULL : USUAL;
+        List<CellKey> defaults = full ? FULL_CELLS : DEFAULT_CELLS;
         if (sizes.isEmpty() && fanOuts.isEmpty()) {
             return defaults;
         }
@@ -129,7 +130,7 @@ public record RelayOptions(
                 .toList();
     }
 
-    Duration window() {
+    Duration measurementTime() {
         return BenchOptions.ofSeconds(seconds);
     }
 

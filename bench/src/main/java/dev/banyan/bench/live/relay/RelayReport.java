@@ -53,14 +53,14 @@ public record RelayReport(
                 .map(key -> cell(key, turns.getOrDefault(key, Map.of())))
                 .toList();
         return new RelayReport(
-                worst(cells).orElse(null),
+                worstCpuToNio(cells).orElse(null),
                 cells,
                 options.rounds(),
-                options.window().toMillis() / 1e3,
+                options.measurementTime().toMillis() / 1e3,
                 Machine.current());
     }
 
-    private static Optional<Double> worst(List<Cell> cells) {
+    private static Optional<Double> worstCpuToNio(List<Cell> cells) {
         return cells.stream()
                 .map(cell -> cell.contestants().get(RelayOptions.BANYAN))
                 .filter(figures -> figures != null && figures.cpuToNio() != null)

@@ -15,7 +15,7 @@ final class SocketLeaf implements Chain.Leaf, AutoCloseable {
     private volatile long bytes;
 
     SocketLeaf() throws IOException {
-        Parallel.daemon("leaf", this::read);
+        Parallel.startDaemon("leaf", this::read);
     }
 
     int port() throws IOException {
@@ -33,7 +33,7 @@ final class SocketLeaf implements Chain.Leaf, AutoCloseable {
     }
 
     @Override
-    public long bytes() {
+    public long receivedBytes() {
         return bytes;
     }
 

@@ -25,11 +25,11 @@ final class SocketSource implements Chain.Source, AutoCloseable {
     }
 
     @Override
-    public void send(int size) {
+    public void startSending(int size) {
         stopped = false;
         int count = Math.max(1, BATCH_BYTES / size);
         ByteBuffer messages = ByteBuffer.allocateDirect(count * size);
-        sender = Parallel.daemon("source", () -> sendUntilStopped(messages, count, size));
+        sender = Parallel.startDaemon("source", () -> sendUntilStopped(messages, count, size));
     }
 
     private void sendUntilStopped(ByteBuffer messages, int count, int size) throws IOException {

@@ -14,17 +14,17 @@ final class Arrivals {
     private long first;
     private SequenceCheck sequence = new SequenceCheck(0);
     /** Arrival times, indexed by the number minus {@code first}; 0 if the message has not arrived. */
-    private long[] nanos = new long[INITIAL_CAPACITY];
+    private long[] arrivalNanos = new long[INITIAL_CAPACITY];
 
-    private boolean armed;
+    private boolean timingStalls;
     private long lastNanos;
-    private long longestNanos;
+    private long longestStallNanos;
     private long gaps;
 
     /**
      * A subscriber's counts for one run.
      *
-     * @param longestStallMillis the longest time without a message between {@link #arm} and {@link #disarm}
+     * @param longestStallMillis the longest time without a message between {@link #startStallTimer} and {@link #stopStallTimer}
      */
     record State(
             long received, long next, long lost, long repeated, long reordered, long gaps, double longestStallMillis) {}
@@ -42,52 +42,53 @@ final class Arrivals {
     }
 
     /** Begins a run whose first message has that number. */
-    synchronized void expect(long number) {
+    synchronized void beginRun(long number) {
         first = number;
         sequence = new SequenceCheck(number);
-        Arrays.fill(nanos, 0);
-        armed = false;
-        longestNanos = 0;
+        Arrays.fill(arrivalNanos, 0);
+        timingStalls = false;
+        longestStallNanos = 0;
         gaps = 0;
     }
 
-    synchronized void arm(long nowNanos) {
-        armed = true;
+    synchronized void startStallTimer(long nowNanos) {
+        timingStalls = true;
         lastNanos = nowNanos;
-        longestNanos = 0;
+        longestStallNanos = 0;
     }
 
     synchronized void arrived(long number, long nowNanos) {
         if (number < first) {
             return; // a message of an earlier run
         }
-        if (armed) {
-            longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+        if (timingStalls) {
+            longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
             lastNanos = nowNanos;
         }
         if (sequence.accept(number) && number - first < CAPACITY_MAX) {
             int index = (int) (number - first);
-            if (index >= nanos.length) {
-                nanos = Arrays.copyOf(nanos, Math.min(CAPACITY_MAX, Math.max(2 * nanos.length, index + 1)));
+            if (index >= arrivalNanos.length) {
+                arrivalNanos = Arrays.copyOf(
+                        arrivalNanos, Math.min(CAPACITY_MAX, Math.max(2 * arrivalNanos.length, index + 1)));
             }
-            nanos[index] = nowNanos;
+            arrivalNanos[index] = nowNanos;
         }
     }
 
     /** Counts a gap that the subscription has reported. */
-    synchronized void missing() {
+    synchronized void countGap() {
         gaps++;
     }
 
     /** Stops measuring stalls, so that the silence after the last message does not count as a stall. */
-    synchronized void disarm(long nowNanos) {
-        if (armed) {
-            longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
-            armed = false;
+    synchronized void stopStallTimer(long nowNanos) {
+        if (timingStalls) {
+            longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
+            timingStalls = false;
         }
     }
 
-    synchronized boolean reached(long end) {
+    synchronized boolean hasReached(long end) {
         return sequence.next() >= end;
     }
 
@@ -100,7 +101,7 @@ final class Arrivals {
                 sequence.repeated(),
                 sequence.reordered(),
                 gaps,
-                longestNanos / (double) TimeUnit.MILLISECONDS.toNanos(1));
+                longestStallNanos / (double) TimeUnit.MILLISECONDS.toNanos(1));
     }
 
     /**
@@ -109,17 +110,17 @@ final class Arrivals {
      *
      * @param pauseNanos the longest idle time that is attributed to CPU contention
      */
-    synchronized long falselyConfirmed(List<Confirmed> receipts, long pauseNanos) {
+    synchronized long countFalseReceipts(List<Confirmed> receipts, long pauseNanos) {
         return receipts.stream().filter(receipt -> isFalse(receipt, pauseNanos)).count();
     }
 
     /** Returns the longest time by which a receipt preceded the arrival of its message; 0 if none did. */
-    synchronized double aheadMillis(List<Confirmed> receipts) {
+    synchronized double maxReceiptLeadMillis(List<Confirmed> receipts) {
         long maxNanos = 0;
         for (Confirmed receipt : receipts) {
             long index = receipt.number() - first;
-            if (index >= 0 && index < nanos.length && nanos[(int) index] != 0) {
-                maxNanos = Math.max(maxNanos, nanos[(int) index] - receipt.atNanos());
+            if (index >= 0 && index < arrivalNanos.length && arrivalNanos[(int) index] != 0) {
+                maxNanos = Math.max(maxNanos, arrivalNanos[(int) index] - receipt.atNanos());
             }
         }
         return maxNanos / (double) TimeUnit.MILLISECONDS.toNanos(1);
@@ -130,14 +131,14 @@ final class Arrivals {
         if (index < 0 || index >= CAPACITY_MAX) {
             return false; // the message is from an earlier run, or its arrival time was not recorded
         }
-        long arrivedNanos = index < nanos.length ? nanos[(int) index] : 0;
+        long arrivedNanos = index < arrivalNanos.length ? arrivalNanos[(int) index] : 0;
         if (arrivedNanos == 0) {
             return true;
         }
         long later = arrivedNanos;
         for (int before = (int) index - 1; before >= 0 && later > receipt.atNanos(); before--) {
             // A lost message has no arrival time, and is counted elsewhere.
-            long earlier = nanos[before] == 0 ? later : Math.max(nanos[before], receipt.atNanos());
+            long earlier = arrivalNanos[before] == 0 ? later : Math.max(arrivalNanos[before], receipt.atNanos());
             if (later - earlier > pauseNanos) {
                 return true;
             }

@@ -32,11 +32,11 @@ final class ConfirmedPublisher {
     /** Guarded by itself. */
     private final List<Arrivals.Confirmed> confirmed = new ArrayList<>();
 
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger pendingReceipts = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
     private @Nullable Thread sender;
     private volatile boolean stopped;
-    private volatile long number;
+    private volatile long nextNumber;
 
     ConfirmedPublisher(Topic<byte[]> topic) {
         publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.members(1));
@@ -49,7 +49,7 @@ final class ConfirmedPublisher {
             confirmed.clear();
         }
         failed.set(0);
-        sender = Parallel.daemon("publisher", () -> publish(size, perSecond, receiptEvery));
+        sender = Parallel.startDaemon("publisher", () -> publish(size, perSecond, receiptEvery));
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
@@ -60,13 +60,13 @@ final class ConfirmedPublisher {
         for (long count = 0; !stopped; count++) {
             long due = begin + count * TimeUnit.SECONDS.toNanos(1) / perSecond;
             Pause.until(due);
-            MessageLayout.write(layout, 0, number, due);
-            if (number % receiptEvery != 0) {
+            MessageLayout.write(layout, 0, nextNumber, due);
+            if (nextNumber % receiptEvery != 0) {
                 unconfirmed.publish(message);
-            } else if (!publishConfirmed(message, number)) {
+            } else if (!publishConfirmed(message, nextNumber)) {
                 return;
             }
-            number++;
+            nextNumber++;
         }
     }
 
@@ -81,7 +81,7 @@ final class ConfirmedPublisher {
             LoadPublisher.pauseBeforeRetry();
             accepted = publisher.publish(message).toCompletableFuture();
         }
-        waiting.incrementAndGet();
+        pendingReceipts.incrementAndGet();
         accepted.whenComplete((receipt, error) -> {
             long now = System.nanoTime();
             if (error == null) {
@@ -96,29 +96,29 @@ final class ConfirmedPublisher {
             } else {
                 failed.incrementAndGet();
             }
-            waiting.decrementAndGet();
+            pendingReceipts.decrementAndGet();
         });
         return true;
     }
 
     /** Returns the last published number plus one. */
-    long number() {
-        return number;
+    long nextNumber() {
+        return nextNumber;
     }
 
-    /** Stops publishing, and returns the final {@link #number}. */
+    /** Stops publishing, and returns the final {@link #nextNumber}. */
     long stop() throws InterruptedException {
         stopped = true;
         if (sender != null) {
             sender.join();
         }
-        return number;
+        return nextNumber;
     }
 
     Receipts awaitReceipts() {
-        Await.until(RECEIPTS_TIMEOUT, POLL_INTERVAL, () -> waiting.get() == 0);
+        Await.until(RECEIPTS_TIMEOUT, POLL_INTERVAL, () -> pendingReceipts.get() == 0);
         synchronized (confirmed) {
-            return new Receipts(List.copyOf(confirmed), waiting.get() + failed.get());
+            return new Receipts(List.copyOf(confirmed), pendingReceipts.get() + failed.get());
         }
     }
 }

@@ -50,10 +50,10 @@ public final class RepairBench {
 
     private static final int RECEIPT_EVERY = 20;
 
-    /** The longest pause of a listener that is attributed to CPU contention; see {@link Arrivals#falselyConfirmed}. */
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    /** The longest pause of a listener that is attributed to CPU contention; see {@link Arrivals#countFalseReceipts}. */
+    private static final long PAUSE_MAX_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The results of {@link Arrivals#falselyConfirmed} and {@link Arrivals#aheadMillis}. */
+    /** The results of {@link Arrivals#countFalseReceipts} and {@link Arrivals#maxReceiptLeadMillis}. */
     private record ReceiptCheck(long falseReceipts, double aheadMillis) {}
 
     private final RepairOptions options;
@@ -106,7 +106,7 @@ public final class RepairBench {
     }
 
     private void progress(int runsDone, String what) {
-        watcher.doing(
+        watcher.progress(
                 (edges ? options.runs() : 0) + runsDone,
                 (options.compareEdges() ? 2 : 1) * options.runs(),
                 (edges ? "edge nodes: " : "") + what);
@@ -143,18 +143,18 @@ public final class RepairBench {
     private long warmUp(Worker<RepairNode> publisher, Duration atMost) {
         int sizeBytes = options.sizeBytes();
         long perSecond = options.perSecond();
-        expect(nextNumber);
+        beginRun(nextNumber);
         publisher.run(host -> host.publisher().start(sizeBytes, perSecond, RECEIPT_EVERY));
         WarmUp.awaitSettled(
                 Stream.concat(subscribers.stream(), Stream.of(publisher)).toList(), atMost);
         long first = awaitCaughtUp(publisher) + perSecond;
-        expect(first);
+        beginRun(first);
         Pause.of(RUN_START_DELAY);
         return first;
     }
 
-    private void expect(long first) {
-        Worker.runAll(subscribers, host -> host.arrivals.expect(first));
+    private void beginRun(long first) {
+        Worker.runAll(subscribers, host -> host.arrivals.beginRun(first));
     }
 
     /**
@@ -165,8 +165,8 @@ public final class RepairBench {
         return Await.<Long>value(
                 CATCH_UP_TIMEOUT,
                 Duration.ZERO,
-                () -> publisher.call(host -> host.publisher().number()),
-                number -> !Worker.callAll(subscribers, host -> host.reaches(number, LAG_MAX))
+                () -> publisher.call(host -> host.publisher().nextNumber()),
+                number -> !Worker.callAll(subscribers, host -> host.awaitReached(number, LAG_MAX))
                         .contains(false),
                 number -> "some subscribers cannot keep up with " + options.perSecond()
                         + " messages per second on this machine; lower --rate");
@@ -182,13 +182,13 @@ public final class RepairBench {
         if (options.fault() != Fault.CUT) {
             subscribers.remove(victimWorker);
         }
-        Worker.runAll(subscribers, host -> host.arrivals.arm(System.nanoTime()));
+        Worker.runAll(subscribers, host -> host.arrivals.startStallTimer(System.nanoTime()));
         Pause.of(BEFORE_FAULT);
         Instant faultTime = Instant.ofEpochMilli(System.currentTimeMillis());
         long faultNanos = System.nanoTime();
         inject(victimWorker);
         Pause.of(options.fault().observation());
-        Worker.runAll(subscribers, host -> host.arrivals.disarm(System.nanoTime()));
+        Worker.runAll(subscribers, host -> host.arrivals.stopStallTimer(System.nanoTime()));
         long end = publisher.call(host -> host.publisher().stop());
         nextNumber = end;
         List<Arrivals.State> states = Worker.callAll(subscribers, host -> host.drain(end));
@@ -200,11 +200,12 @@ public final class RepairBench {
                 .filter(receipt -> receipt.number() >= first)
                 .toList();
         List<ReceiptCheck> checks = new ArrayList<>();
-        subscribers.forEach(worker -> checks.add(check(worker, receipts.stream())));
+        subscribers.forEach(worker -> checks.add(checkReceipts(worker, receipts.stream())));
         if (options.fault() == Fault.FREEZE) {
             // The receipts from before the freeze also cover the victim.
             victimWorker.process().thaw();
-            checks.add(check(victimWorker, receipts.stream().filter(receipt -> receipt.atNanos() <= faultNanos)));
+            checks.add(
+                    checkReceipts(victimWorker, receipts.stream().filter(receipt -> receipt.atNanos() <= faultNanos)));
             victimWorker.process().kill();
         }
         return new RepairReport.Run(
@@ -232,12 +233,13 @@ public final class RepairBench {
     }
 
     /** Checks receipts against a subscriber's arrivals, except those that name it as departed, for example because it was too slow. */
-    private static ReceiptCheck check(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
+    private static ReceiptCheck checkReceipts(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
         List<Arrivals.Confirmed> binding = receipts.filter(
                         receipt -> !receipt.departed().contains(subscriber.name()))
                 .toList();
         return subscriber.call(host -> new ReceiptCheck(
-                host.arrivals.falselyConfirmed(binding, PAUSE_NANOS), host.arrivals.aheadMillis(binding)));
+                host.arrivals.countFalseReceipts(binding, PAUSE_MAX_NANOS),
+                host.arrivals.maxReceiptLeadMillis(binding)));
     }
 
     private static <T> double max(List<T> items, ToDoubleFunction<T> figure) {

@@ -28,20 +28,20 @@ final class RepairNode {
             if (delivery instanceof Delivery.Message<byte[]> message) {
                 arrivals.arrived(MessageLayout.number(ByteBuffer.wrap(message.value()), 0), System.nanoTime());
             } else if (delivery instanceof Delivery.Gap<byte[]>) {
-                arrivals.missing();
+                arrivals.countGap();
             }
         });
     }
 
     /** Waits for the messages numbered below {@code end}, and returns the subscriber's counts. */
     Arrivals.State drain(long end) {
-        reaches(end, DRAIN_TIMEOUT);
+        awaitReached(end, DRAIN_TIMEOUT);
         return arrivals.state(end);
     }
 
     /** Returns whether the message before {@code end}, or a later one, arrives in time. */
-    boolean reaches(long end, Duration timeout) {
-        return Await.until(timeout, POLL_INTERVAL, () -> arrivals.reached(end));
+    boolean awaitReached(long end, Duration timeout) {
+        return Await.until(timeout, POLL_INTERVAL, () -> arrivals.hasReached(end));
     }
 
     ConfirmedPublisher publisher() {

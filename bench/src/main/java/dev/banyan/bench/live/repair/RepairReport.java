@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 /**
  * The results of {@code bench repair} for one role, core or edge. Counts are summed over subscribers and runs.
  *
- * @param falseReceipts see {@link Arrivals#falselyConfirmed}; an idle time of up to 100 ms is tolerated
+ * @param falseReceipts see {@link Arrivals#countFalseReceipts}; an idle time of up to 100 ms is tolerated
  * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a defect,
  *     because a receipt covers a node's log, which the listener reads later
  * @param longestStallMillis for each run, the longest time without a message at any subscriber, from just before the fault

@@ -17,11 +17,14 @@ record Repairs(double noticedMillis, double attachedMillis) {
     /** Uses the first loss of a parent, and the first repair, after the fault. */
     static Repairs since(Instant fault, List<OverlayEvent> journal) {
         return new Repairs(
-                first(fault, journal, event -> event instanceof OverlayEvent.Orphaned),
-                first(fault, journal, event -> event instanceof OverlayEvent.ParentChanged change && change.repair()));
+                millisUntilFirst(fault, journal, event -> event instanceof OverlayEvent.Orphaned),
+                millisUntilFirst(
+                        fault,
+                        journal,
+                        event -> event instanceof OverlayEvent.ParentChanged change && change.repair()));
     }
 
-    private static double first(Instant fault, List<OverlayEvent> journal, Predicate<OverlayEvent> wanted) {
+    private static double millisUntilFirst(Instant fault, List<OverlayEvent> journal, Predicate<OverlayEvent> wanted) {
         return journal.stream()
                 .filter(event -> !event.at().isBefore(fault) && wanted.test(event))
                 .findFirst()

@@ -73,7 +73,7 @@ public final class Comparison {
                 same++;
             } else {
                 lines.add(figure.getKey() + "  " + text(was) + " -> " + text(figure.getValue())
-                        + change(was, figure.getValue()));
+                        + percentChange(was, figure.getValue()));
             }
         }
         for (String gone : before.keySet()) {
@@ -99,7 +99,7 @@ public final class Comparison {
         return value.isMissingNode() || value.isNull() ? "none" : value.asText();
     }
 
-    private static String change(JsonNode was, JsonNode is) {
+    private static String percentChange(JsonNode was, JsonNode is) {
         if (!was.isNumber() || !is.isNumber() || was.doubleValue() == 0) {
             return "";
         }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The self-contained HTML report of one simulation, or of a sweep over group sizes or protocols: plots and a table of all metrics. */
 public final class HtmlReport {
-    private static final String OURS = "Banyan with ";
-    private static final String PLAIN = "forwarding of ";
+    private static final String TREE_PREFIX = "Banyan with ";
+    private static final String PAPER_PREFIX = "forwarding of ";
     private static final Axis MEMBERS = new Axis("members", true);
 
     private final List<SimulationRun> runs;
@@ -58,33 +58,33 @@ public final class HtmlReport {
 
     private List<Plot> plots() {
         List<Plot> plots = new ArrayList<>();
-        if (sizes() > 1) {
-            sweepPlots(plots);
+        if (sizeCount() > 1) {
+            addSweepPlots(plots);
         }
         List<SimulationRun> largest = largest();
-        String of = sizes() > 1 ? ", " + largest.get(0).figures().members() + " members" : "";
+        String of = sizeCount() > 1 ? ", " + largest.get(0).figures().members() + " members" : "";
         Plot stretch = new Plot("Stretch" + of, new Axis("stretch", true), new Axis("fraction of members", false));
-        largest.forEach(run -> stretch.curve(ours(run), run.curves().stretch()));
-        largest.forEach(run -> stretch.curve(plain(run), run.curves().plainStretch()));
+        largest.forEach(run -> stretch.curve(treeLabel(run), run.curves().stretch()));
+        largest.forEach(run -> stretch.curve(paperLabel(run), run.curves().plainStretch()));
         plots.add(stretch);
         Plot convergence = new Plot(
                 "Convergence" + of,
                 new Axis("virtual time (s)", false),
                 new Axis("mean delay along the tree (ms)", false));
-        largest.forEach(run -> convergence.curve(ours(run), run.curves().meanDelayMillis()));
+        largest.forEach(run -> convergence.curve(treeLabel(run), run.curves().meanDelayMillis()));
         plots.add(convergence);
         if (largest.get(0).figures().faults() != null) {
             Plot delivery = new Plot(
                     "Delivery during " + largest.get(0).figures().scenario() + of,
                     new Axis("virtual send time (s)", false),
                     new Axis("fraction of members reached", false));
-            largest.forEach(run -> delivery.curve(ours(run), run.curves().delivery()));
+            largest.forEach(run -> delivery.curve(treeLabel(run), run.curves().delivery()));
             plots.add(delivery);
         }
         return plots;
     }
 
-    private void sweepPlots(List<Plot> plots) {
+    private void addSweepPlots(List<Plot> plots) {
         plots.add(versusMembers(
                 "Stress, mean",
                 "copies per link",
@@ -128,15 +128,15 @@ public final class HtmlReport {
             Function<MeshMetrics, @Nullable Number> ofMesh) {
         Plot plot = new Plot(title, MEMBERS, new Axis(unit, false));
         for (String protocol : protocols()) {
-            plot.curve(OURS + protocol, points(protocol, ofTree));
+            plot.curve(TREE_PREFIX + protocol, points(protocol, ofTree));
         }
         for (String protocol : protocols()) {
-            plot.curve(PLAIN + protocol, points(protocol, figures -> plainFigure(figures, ofNice, ofMesh)));
+            plot.curve(PAPER_PREFIX + protocol, points(protocol, figures -> paperFigure(figures, ofNice, ofMesh)));
         }
         return plot;
     }
 
-    private static @Nullable Number plainFigure(
+    private static @Nullable Number paperFigure(
             SimulationMetrics figures,
             Function<PathMetrics, @Nullable Number> ofNice,
             Function<MeshMetrics, @Nullable Number> ofMesh) {
@@ -161,7 +161,7 @@ public final class HtmlReport {
         return runs.stream().map(run -> run.figures().protocol()).distinct().toList();
     }
 
-    private long sizes() {
+    private long sizeCount() {
         return runs.stream().map(run -> run.figures().members()).distinct().count();
     }
 
@@ -171,12 +171,12 @@ public final class HtmlReport {
         return runs.stream().filter(run -> run.figures().members() == most).toList();
     }
 
-    private static String ours(SimulationRun run) {
-        return OURS + run.figures().protocol();
+    private static String treeLabel(SimulationRun run) {
+        return TREE_PREFIX + run.figures().protocol();
     }
 
-    private static String plain(SimulationRun run) {
-        return PLAIN + run.figures().protocol();
+    private static String paperLabel(SimulationRun run) {
+        return PAPER_PREFIX + run.figures().protocol();
     }
 
     private void table(StringBuilder page) {

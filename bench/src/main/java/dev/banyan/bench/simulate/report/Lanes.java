@@ -12,8 +12,8 @@ public final class Lanes {
     private static final int RIGHT = 20;
     private static final int TOP = 48;
     private static final int BOTTOM = 44;
-    private static final int ROW = 20;
-    private static final int BAR = 14;
+    private static final int ROW_HEIGHT = 20;
+    private static final int BAR_HEIGHT = 14;
     private static final int LEGEND_STEP = 110;
     private static final double BAR_WIDTH_MIN = 1;
 
@@ -43,7 +43,7 @@ public final class Lanes {
     }
 
     String svg() {
-        int bottom = TOP + lanes.size() * ROW;
+        int bottom = TOP + lanes.size() * ROW_HEIGHT;
         Svg svg = new Svg(WIDTH, bottom + BOTTOM, LEFT, title);
         for (int i = 0; i < legend.size(); i++) {
             int x = LEFT + i * LEGEND_STEP;
@@ -59,19 +59,19 @@ public final class Lanes {
         int y = TOP;
         for (Map.Entry<String, List<Bar>> lane : lanes.entrySet()) {
             draw(svg, lane.getKey(), lane.getValue(), y);
-            y += ROW;
+            y += ROW_HEIGHT;
         }
         return svg.end();
     }
 
     private void draw(Svg svg, String name, List<Bar> bars, int y) {
-        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>\n", LEFT - 8, y + BAR - 3, name);
+        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>\n", LEFT - 8, y + BAR_HEIGHT - 3, name);
         for (Bar bar : bars) {
             double width = Math.max(BAR_WIDTH_MIN, x(bar.to()) - x(bar.from()));
             svg.add(
                     "<rect class=\"c%d\" x=\"%.1f\" y=\"%d\" width=\"%.1f\"",
                     bar.colour() + 1, x(bar.from()), y, width);
-            svg.add(" height=\"%d\" opacity=\".7\"><title>%s</title></rect>\n", BAR, bar.description());
+            svg.add(" height=\"%d\" opacity=\".7\"><title>%s</title></rect>\n", BAR_HEIGHT, bar.description());
         }
     }
 

@@ -19,7 +19,7 @@ public final class Plot {
     private static final int BOTTOM = 48;
     private static final int TICKS = 6;
     /** With more points, markers would hide the line. */
-    private static final int MARKED_MAX = 16;
+    private static final int MARKED_POINTS_MAX = 16;
 
     private static final int LEGEND_COLUMNS = 2;
     private static final int LEGEND_STEP = 230;
@@ -101,7 +101,7 @@ public final class Plot {
                         String.format(Locale.ROOT, "%.1f,%.1f", xAt(x.scaled(point.x())), yAt(y.scaled(point.y()))))
                 .collect(Collectors.joining(" "));
         svg.add("<polyline class=\"line %s\" points=\"%s\"/>\n", colour, line);
-        if (curve.points().size() <= MARKED_MAX) {
+        if (curve.points().size() <= MARKED_POINTS_MAX) {
             for (Point point : curve.points()) {
                 String tooltip = curve.name() + ": " + Svg.number(point.x()) + ", " + Svg.number(point.y());
                 svg.add(MARKER, colour, xAt(x.scaled(point.x())), yAt(y.scaled(point.y())), tooltip);

@@ -41,15 +41,15 @@ public final class PlotPage {
 
     /** Returns a page with the command, its plots and its text report. */
     public static String of(String title, String command, List<Plot> plots, List<String> report) {
-        return start(title, title, command, plots) + text(report);
+        return start(title, title, command, plots) + reportAndEnd(report);
     }
 
     /** Like {@link #of(String, String, List, List)}, with a timeline above the plots. */
     public static String of(String title, String command, Lanes timeline, List<Plot> plots, List<String> report) {
-        return heading(title, title, command) + timeline.svg() + grid(plots) + text(report);
+        return heading(title, title, command) + timeline.svg() + grid(plots) + reportAndEnd(report);
     }
 
-    private static String text(List<String> report) {
+    private static String reportAndEnd(List<String> report) {
         return "<pre class=\"table\">" + Svg.escaped(String.join("\n", report)) + "</pre>\n" + END;
     }
 

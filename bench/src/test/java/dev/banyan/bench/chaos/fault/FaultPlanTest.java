@@ -52,7 +52,7 @@ class FaultPlanTest {
                             .map(PlannedFault::kind))
                     .hasSizeLessThanOrEqualTo(4)
                     .contains(FaultKind.POWER_LOSS)
-                    .anyMatch(FaultKind::isNetwork);
+                    .anyMatch(FaultKind::dropsPackets);
         }
     }
 }

@@ -26,8 +26,8 @@ class ContentTest {
 
     @Test
     void anEmptyOrTruncatedFileIsDamaged() {
-        assertThat(FILE.judge(new byte[0]).intact()).isFalse();
-        assertThat(FILE.judge(Arrays.copyOf(FILE.file(3), 4095)).intact()).isFalse();
+        assertThat(FILE.verify(new byte[0]).intact()).isFalse();
+        assertThat(FILE.verify(Arrays.copyOf(FILE.file(3), 4095)).intact()).isFalse();
     }
 
     @Test

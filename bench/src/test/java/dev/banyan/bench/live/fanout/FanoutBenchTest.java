@@ -19,7 +19,7 @@ class FanoutBenchTest {
     private final List<String> notes = new ArrayList<>();
     private final Watcher watcher = new Watcher() {
         @Override
-        public void doing(int done, int total, String what) {}
+        public void progress(int done, int total, String what) {}
 
         @Override
         public void note(String line) {

@@ -78,14 +78,14 @@ class FanoutReportTest {
     @Test
     void aSubscriberCountsTheMessagesOfItsTurnAlone() {
         Tally tally = new Tally(next -> {});
-        tally.expect(10);
-        tally.begin(false);
+        tally.beginTurn(10);
+        tally.beginMeasurement(false);
         for (long number : new long[] {9, 10, 11, 11, 13}) {
             tally.received(ByteBuffer.allocate(16).putLong(0, number), 0);
         }
 
         assertThat(tally.end().received()).isEqualTo(3);
-        assertThat(tally.reached(14)).isTrue();
+        assertThat(tally.hasReached(14)).isTrue();
         assertThat(tally.anomalies(14)).isEqualTo(new Tally.Anomalies(1, 1, 0));
     }
 

@@ -66,8 +66,8 @@ class PublisherTest {
         // It sends what is gathered before it waits: the subscribers would else wait for it.
         await().until(() -> peer.published.get() == AHEAD_MAX && peer.flushed);
 
-        positions.reached(0, 7);
-        positions.reached(1, 3);
+        positions.set(0, 7);
+        positions.set(1, 3);
         await().until(() -> peer.published.get() == 3 + AHEAD_MAX && peer.flushed);
 
         assertThat(publisher.stop()).isEqualTo(3 + AHEAD_MAX);
@@ -76,8 +76,8 @@ class PublisherTest {
     @Test
     void anotherProcessSeesThePositions() throws IOException {
         Positions elsewhere = Positions.open(directory.resolve("positions"), 2);
-        elsewhere.reached(0, 5);
-        elsewhere.reached(1, 9);
+        elsewhere.set(0, 5);
+        elsewhere.set(1, 9);
 
         assertThat(positions.slowest()).isEqualTo(5);
     }
@@ -103,7 +103,7 @@ class PublisherTest {
                 positions);
         failing.start(new Pace(0, 0));
 
-        await().untilAsserted(() -> assertThatThrownBy(failing::check).hasMessage("the line is cut"));
+        await().untilAsserted(() -> assertThatThrownBy(failing::throwIfFailed).hasMessage("the line is cut"));
         assertThatThrownBy(failing::stop).hasMessage("the line is cut");
     }
 }

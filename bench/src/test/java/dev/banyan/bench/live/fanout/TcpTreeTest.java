@@ -28,7 +28,7 @@ class TcpTreeTest {
         List<JsonNode> facts = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             Tally tally = new Tally(next -> {});
-            tally.expect(0);
+            tally.beginTurn(0);
             TcpTree member = new TcpTree();
             facts.add(member.open(
                     new Peer.Setup(i, MEMBERS - 1, 1, 100, "", "127.0.0.1", "127.0.0.1", 0, Map.of()),
@@ -49,7 +49,7 @@ class TcpTreeTest {
         members.get(0).flush();
 
         for (Tally tally : tallies.subList(1, MEMBERS)) {
-            await().until(() -> tally.reached(MESSAGES));
+            await().until(() -> tally.hasReached(MESSAGES));
             assertThat(tally.anomalies(MESSAGES)).isEqualTo(new Tally.Anomalies(0, 0, 0));
         }
         for (TcpTree member : members) {

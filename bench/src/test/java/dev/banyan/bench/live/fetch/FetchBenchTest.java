@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class FetchBenchTest implements Watcher {
     @Override
-    public void doing(int done, int total, String what) {}
+    public void progress(int done, int total, String what) {}
 
     @Override
     public void note(String line) {}

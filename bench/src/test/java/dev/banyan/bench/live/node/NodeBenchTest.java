@@ -20,7 +20,7 @@ class NodeBenchTest {
     private final List<String> notes = new ArrayList<>();
     private final Watcher watcher = new Watcher() {
         @Override
-        public void doing(int done, int total, String what) {}
+        public void progress(int done, int total, String what) {}
 
         @Override
         public void note(String line) {
@@ -120,11 +120,17 @@ class NodeBenchTest {
     void threadsOfAPoolCountTogether() {
         IdleWindow window = new IdleWindow(
                 2,
-                Map.of(1L, new ThreadWork(10_000_000, 4), 2L, new ThreadWork(30_000_000, 6), 3L, new ThreadWork(0, 1)));
+                Map.of(
+                        1L,
+                        new ThreadCounters(10_000_000, 4),
+                        2L,
+                        new ThreadCounters(30_000_000, 6),
+                        3L,
+                        new ThreadCounters(0, 1)));
 
         assertThat(window.cpuPercent()).isEqualTo(2);
         assertThat(window.wakeUpsPerSecond()).isEqualTo(5.5);
-        assertThat(window.busiest(Map.of(1L, "pool-7-worker-1", 2L, "pool-7-worker-2", 3L, "main")))
+        assertThat(window.busiestPools(Map.of(1L, "pool-7-worker-1", 2L, "pool-7-worker-2", 3L, "main")))
                 .containsExactly(
                         new NodeCosts.Threads("pool-7-worker", 2, 5, 2), new NodeCosts.Threads("main", 1, 0.5, 0));
     }

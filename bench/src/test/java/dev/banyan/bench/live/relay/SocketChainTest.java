@@ -24,11 +24,11 @@ class SocketChainTest {
             relay.connect(first.port());
             relay.connect(second.port());
 
-            source.send(1000);
+            source.startSending(1000);
 
-            await().until(() -> first.bytes() > ENOUGH_BYTES && second.bytes() > ENOUGH_BYTES);
+            await().until(() -> first.receivedBytes() > ENOUGH_BYTES && second.receivedBytes() > ENOUGH_BYTES);
             source.stop();
-            await().until(() -> first.bytes() == second.bytes() && first.bytes() % 1000 == 0);
+            await().until(() -> first.receivedBytes() == second.receivedBytes() && first.receivedBytes() % 1000 == 0);
         }
     }
 
@@ -41,7 +41,7 @@ class SocketChainTest {
 
     @Test
     void whatIsAskedForIsMeasured() {
-        assertThat(options("").cells()).isEqualTo(RelayOptions.USUAL);
+        assertThat(options("").cells()).isEqualTo(RelayOptions.DEFAULT_CELLS);
         assertThat(options("--size 100 --fan-out 2,3").cells())
                 .containsExactly(new RelayOptions.CellKey(100, 2), new RelayOptions.CellKey(100, 3));
         assertThatThrownBy(() -> options("--size 1").cells()).hasMessage("--size must be 16 to 1048576, was 1");
@@ -50,8 +50,8 @@ class SocketChainTest {
 
     @Test
     void fullCellsHoldTheUsualOnes() {
-        assertThat(RelayOptions.FULL).containsAll(RelayOptions.USUAL);
-        assertThat(RelayOptions.FULL).doesNotHaveDuplicates();
+        assertThat(RelayOptions.FULL_CELLS).containsAll(RelayOptions.DEFAULT_CELLS);
+        assertThat(RelayOptions.FULL_CELLS).doesNotHaveDuplicates();
     }
 
     private static RelayOptions options(String arguments) {

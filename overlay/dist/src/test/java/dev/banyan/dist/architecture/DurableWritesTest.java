@@ -3,7 +3,7 @@ package dev.banyan.dist.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -19,8 +19,8 @@ class DurableWritesTest {
     @Test
     void onlyAtomicFileRenamesState() {
         assertThat(users(File.class, "renameTo")).isEmpty();
-        assertThat(users(Files.class, "move")).containsOnly("Replacement");
-        assertThat(users(Replacement.class, "move"))
+        assertThat(users(Files.class, "move")).containsOnly("AtomicRenamer");
+        assertThat(users(AtomicRenamer.class, "move"))
                 .containsOnly(
                         "AtomicFile",
                         // Renames under a lock of the whole JVM, and syncs outside it.

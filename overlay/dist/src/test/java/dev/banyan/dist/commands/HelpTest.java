@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
 import dev.banyan.server.Main;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.cli.help.CommandGroup;
@@ -172,7 +172,8 @@ class HelpTest {
     }
 
     private static String help(CommandHelp command, int columns) {
-        RecordedConsole recorded = RecordedConsole.of(new Features(true, true, columns, false, StandardCharsets.UTF_8));
+        RecordedConsole recorded =
+                RecordedConsole.of(new TerminalFeatures(true, true, columns, false, StandardCharsets.UTF_8));
         String[] arguments =
                 Stream.of((command.name() + " --help").split(" ")).skip(1).toArray(String[]::new);
         assertThat(Main.run(recorded.console(), arguments)).as(recorded.err()).isEqualTo(ExitCode.OK);

@@ -84,7 +84,7 @@ class MainTest {
     @Test
     void aWrongSettingIsOneLineWithItsKey() {
         ConfigException error =
-                Section.at(ConfigFactory.parseString("a { b = 0 }"), "a").bad("b", "must be positive");
+                Section.at(ConfigFactory.parseString("a { b = 0 }"), "a").invalid("b", "must be positive");
 
         assertThat(runFailing(error)).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).hasLineCount(1).contains("a.b", "must be positive");

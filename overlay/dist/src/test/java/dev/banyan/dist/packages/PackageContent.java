@@ -45,7 +45,7 @@ record PackageContent(Map<String, Item> items) {
     }
 
     static Path debian() {
-        return DIRECTORY.resolve("banyan_" + BuildVersion.debian() + "_all.deb");
+        return DIRECTORY.resolve("banyan_" + BuildVersion.debianVersion() + "_all.deb");
     }
 
     /** Of a {@code .tar.gz}. */

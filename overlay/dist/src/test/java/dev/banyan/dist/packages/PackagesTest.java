@@ -106,7 +106,10 @@ class PackagesTest {
             assertThat(control.get("/" + script).permissions()).as(script).isEqualTo("755");
         }
         assertThat(control.get("/control").text())
-                .contains("\nVersion: " + BuildVersion.debian(), "\nArchitecture: all\n", "| java17-runtime-headless");
+                .contains(
+                        "\nVersion: " + BuildVersion.debianVersion(),
+                        "\nArchitecture: all\n",
+                        "| java17-runtime-headless");
     }
 
     @Test

@@ -139,7 +139,7 @@ class ConsoleUnderFaultsTest {
                     .startsWith(
                             switch (member.path("state").asText()) {
                                 case "WAITING" -> "waiting";
-                                case "RECEIVING" -> Format.share(bytes, fileBytes);
+                                case "RECEIVING" -> Format.progress(bytes, fileBytes);
                                 case "VERIFIED" -> "verified";
                                 default -> "unreachable";
                             });

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.cli.identity.TokenCluster;
@@ -88,25 +88,26 @@ class ContainerdContentTest {
     private static String publish(WebServer registry, byte[] layer) {
         String architecture = System.getProperty("os.arch").replace("aarch64", "arm64");
         byte[] config = """
-                {"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["%s"]}}""".formatted(architecture, Sha256.of(layer)).getBytes(StandardCharsets.UTF_8);
+                {"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["%s"]}}""".formatted(architecture, Sha256.prefixedHex(layer)).getBytes(StandardCharsets.UTF_8);
         byte[] manifest = """
                 {"schemaVersion":2,"mediaType":"%s",
                 "config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":"%s","size":%d},
-                "layers":[{"mediaType":"application/vnd.oci.image.layer.v1.tar","digest":"%s","size":%d}]}""".formatted(MANIFEST, Sha256.of(config), config.length, Sha256.of(layer), layer.length)
+                "layers":[{"mediaType":"application/vnd.oci.image.layer.v1.tar","digest":"%s","size":%d}]}""".formatted(
+                        MANIFEST, Sha256.prefixedHex(config), config.length, Sha256.prefixedHex(layer), layer.length)
                 .getBytes(StandardCharsets.UTF_8);
-        serve(registry, "blobs/" + Sha256.of(layer), layer);
-        serve(registry, "blobs/" + Sha256.of(config), config);
-        serve(registry, "manifests/" + Sha256.of(manifest), manifest);
+        serve(registry, "blobs/" + Sha256.prefixedHex(layer), layer);
+        serve(registry, "blobs/" + Sha256.prefixedHex(config), config);
+        serve(registry, "manifests/" + Sha256.prefixedHex(manifest), manifest);
         serve(registry, "manifests/1", manifest);
         return registry.uri("").getAuthority() + "/app:1";
     }
 
     private static void serve(WebServer registry, String path, byte[] content) {
         registry.answer("/v2/app/" + path, exchange -> {
-            if (Origin.basicAuthorization(LOGIN)
+            if (OriginClient.basicAuthorization(LOGIN)
                     .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 exchange.getResponseHeaders().set("Content-Type", MANIFEST);
-                exchange.getResponseHeaders().set("Docker-Content-Digest", Sha256.of(content));
+                exchange.getResponseHeaders().set("Docker-Content-Digest", Sha256.prefixedHex(content));
                 registry.send(exchange, content, "\"1\"");
             } else {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"registry\"");

@@ -264,7 +264,7 @@ class RegistryClientsTest {
                 client.put("shop/multi", child).is(201);
                 children.add(child);
                 if (build == 2) {
-                    assertPatched("shop/multi@" + Sha256.of(child));
+                    assertPatched("shop/multi@" + Sha256.prefixedHex(child));
                 }
             }
             client.put("shop/multi", "v" + build, RegistryClient.index("", children.toArray(byte[][]::new)))

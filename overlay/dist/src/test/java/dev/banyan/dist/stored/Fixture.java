@@ -132,13 +132,16 @@ final class Fixture {
         Object inode = Files.getAttribute(Path.of(target), "unix:ino");
         edit(file, text -> relocated(text).replaceAll("(?<=\"inode\":)\\d+", inode.toString()));
         String name = file.getFileName().toString();
-        Files.move(file, file.resolveSibling(name.replace(Digests.token(recorded.group(1)), Digests.token(target))));
+        Files.move(
+                file,
+                file.resolveSibling(
+                        name.replace(Digests.fileNameToken(recorded.group(1)), Digests.fileNameToken(target))));
     }
 
     /** A file gets a checksum only if it had one. */
     private static void edit(Path file, UnaryOperator<String> change) throws IOException {
         byte[] stored = Files.readAllBytes(file);
-        byte[] value = Checksum.verify(stored);
+        byte[] value = Checksum.verifyAndStrip(stored);
         byte[] changed = change.apply(new String(value, UTF_8)).getBytes(UTF_8);
         Files.write(
                 file, value.length == stored.length ? changed : Checksum.append(changed, (char) stored[value.length]));

@@ -69,7 +69,7 @@ class StoredFormatsTest {
     private static final int MIB = 1 << 20;
     private static final int SMALL_BYTES = 100_000;
     private static final byte[] BLOB = content("blob", SMALL_BYTES);
-    private static final String BLOB_PATH = "/v2/public/blobs/" + Sha256.of(BLOB);
+    private static final String BLOB_PATH = "/v2/public/blobs/" + Sha256.prefixedHex(BLOB);
 
     @TempDir
     Path root;
@@ -129,7 +129,7 @@ class StoredFormatsTest {
     private void incarnationAndAddresses() throws IOException {
         String node = release >= 3 ? HUB : WEB;
         long incarnation = Long.parseLong(text(node + "/state/incarnation"));
-        try (StateDirectory state = StateDirectory.take(root.resolve(node + "/state"), node)) {
+        try (StateDirectory state = StateDirectory.acquire(root.resolve(node + "/state"), node)) {
             assertThat(state.nextIncarnation(0)).isGreaterThan(incarnation);
             assertThat(state.members()).singleElement().asString().contains("127.0.0.1:");
             assertThat(state.cores()).hasSize(release >= 3 ? 1 : 0);
@@ -137,7 +137,7 @@ class StoredFormatsTest {
     }
 
     private void endorsements() throws IOException {
-        assertThat(Endorsements.verified(
+        assertThat(Endorsements.filterVerified(
                         RecordFiles.in(root.resolve("hub/state")).load(),
                         PemFile.readCertificates(root.resolve("next-ca/ca.pem"))))
                 .as("records that are valid under the next CA alone")
@@ -218,7 +218,7 @@ class StoredFormatsTest {
         byte[] layer = content("layer", SMALL_BYTES);
         await().untilAsserted(() -> assertThat(run(HUB, "image status shop:1")).containsPattern("ready: .*hub"));
         assertThat(root.resolve("expected/manifest.json")).hasBinaryContent(pull(port, "/v2/shop/manifests/1"));
-        assertThat(pull(port, "/v2/shop/blobs/" + Sha256.of(layer))).isEqualTo(layer);
+        assertThat(pull(port, "/v2/shop/blobs/" + Sha256.prefixedHex(layer))).isEqualTo(layer);
     }
 
     private void durableTopic() {
@@ -252,11 +252,12 @@ class StoredFormatsTest {
 
     private void grantAndLogin() throws IOException {
         assertThat(run(HUB, "access log --refused")).contains("ci", "shop");
-        AccessToken token =
-                StoredLogin.in(Map.of("HOME", root.resolve("home").toString())).read();
-        assertThat(token.text()).isEqualTo(text("expected/access-token"));
+        AccessToken token = StoredLogin.locate(
+                        Map.of("HOME", root.resolve("home").toString()))
+                .read();
+        assertThat(token.encode()).isEqualTo(text("expected/access-token"));
         AccessToken moved = new AccessToken(relocated(token.addresses()), token.pin(), token.grant(), token.secret());
-        RecordedConsole console = RecordedConsole.with(Map.of(AccessToken.VARIABLE, moved.text()));
+        RecordedConsole console = RecordedConsole.with(Map.of(AccessToken.VARIABLE, moved.encode()));
         Main.run(console.console(), "deployment", "history", "shop");
         assertThat(console.out()).as(console.err()).contains("first");
     }

@@ -41,7 +41,7 @@ public record AccessDirectory(Path path) {
     /** Excludes other threads, because a file lock excludes only other processes. */
     private static final Object PROCESS_LOCK = new Object();
 
-    private record Stored(int format, Grant grant) {}
+    private record GrantFile(int format, Grant grant) {}
 
     /** An operation on the files, for {@link #locked}. */
     public interface Change<T> {
@@ -65,26 +65,26 @@ public record AccessDirectory(Path path) {
         if (!Grant.isName(name)) {
             return Optional.empty();
         }
-        Path file = file(name);
+        Path file = grantFile(name);
         try {
             JsonNode stored = JSON.readTree(Files.readAllBytes(file));
             if (stored.path("format").asInt() > FORMAT) {
                 throw new IOException(file + " was written by a later release; upgrade, or remove the grant");
             }
-            Stored read = JSON.treeToValue(stored, Stored.class);
+            GrantFile read = JSON.treeToValue(stored, GrantFile.class);
             if (read == null || read.grant() == null || !read.grant().name().equals(name)) {
-                throw new IOException(damaged(name));
+                throw new IOException(damageMessage(name));
             }
             return Optional.of(read.grant());
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JsonProcessingException e) {
-            throw new IOException(damaged(name), e);
+            throw new IOException(damageMessage(name), e);
         }
     }
 
-    private String damaged(String name) {
-        return file(name) + " is damaged; run 'banyan access remove " + name + "' and create the grant again";
+    private String damageMessage(String name) {
+        return grantFile(name) + " is damaged; run 'banyan access remove " + name + "' and create the grant again";
     }
 
     /** Reads all grants, sorted by name. */
@@ -108,17 +108,17 @@ public record AccessDirectory(Path path) {
         SecretFiles.createDirectory(path);
         int format = grant.permissions().retention() == null ? 1 : FORMAT;
         SecretFiles.write(SecretFiles.Content.secret(
-                file(grant.name()), JSON.writeValueAsString(new Stored(format, grant)) + "\n"));
+                grantFile(grant.name()), JSON.writeValueAsString(new GrantFile(format, grant)) + "\n"));
     }
 
     /** Removes a grant, and returns whether it existed. */
     public boolean remove(String name) throws IOException {
         return Grant.isName(name)
-                && Files.exists(file(name))
-                && AtomicFile.at(file(name)).delete();
+                && Files.exists(grantFile(name))
+                && AtomicFile.at(grantFile(name)).delete();
     }
 
-    private Path file(String grant) {
+    private Path grantFile(String grant) {
         return path.resolve("grants").resolve(grant + SUFFIX);
     }
 

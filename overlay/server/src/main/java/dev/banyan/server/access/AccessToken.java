@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Everything that a client needs to use a remote port. Only {@link #text} reveals the secret.
+ * Everything that a client needs to use a remote port. Only {@link #encode} reveals the secret.
  *
  * @param addresses {@code host:port} of one node, to be tried in order
  * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client first obtains a session
@@ -83,7 +83,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
     }
 
     /** Returns the token as users copy it, including the secret. It needs no quoting in a shell or in YAML, and GitLab can mask it. */
-    public String text() {
+    public String encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeUTF(grant);

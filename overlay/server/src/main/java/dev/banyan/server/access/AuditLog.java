@@ -70,12 +70,12 @@ public final class AuditLog {
 
     /** Appends an entry. It survives a crash of the process, but is not synced to the disk. */
     public synchronized void append(Part part, AuditEntry entry) throws IOException {
-        if (part != Part.ANONYMOUS || admit(entry)) {
+        if (part != Part.ANONYMOUS || passesRateLimit(entry)) {
             write(part, entry);
         }
     }
 
-    private boolean admit(AuditEntry entry) throws IOException {
+    private boolean passesRateLimit(AuditEntry entry) throws IOException {
         if (entry.timeMillis() / MINUTE_MILLIS != minute) {
             minute = entry.timeMillis() / MINUTE_MILLIS;
             countByAddress.clear();

@@ -44,7 +44,7 @@ public final class Authenticator {
     public Caller authenticate(String presented) {
         if (SessionTokens.isSession(presented)) {
             SessionTokens.Content session = sessions.verify(presented);
-            return unexpired(new Caller(
+            return requireUnexpired(new Caller(
                     grant(session.grant(), session.grantId()),
                     session.subject(),
                     session.job(),
@@ -59,9 +59,9 @@ public final class Authenticator {
         String secret = token.secret()
                 .orElseThrow(() -> new UnauthenticatedException(
                         token.grant(), "this token has no secret; exchange an OIDC ID token for a session first"));
-        return unexpired(Caller.of(grant(token.grant())
+        return requireUnexpired(Caller.of(grant(token.grant())
                 .filter(grant -> grant.hasSecret(secret))
-                .orElseThrow(() -> removed(token.grant()))));
+                .orElseThrow(() -> grantRemoved(token.grant()))));
     }
 
     /**
@@ -70,8 +70,8 @@ public final class Authenticator {
      */
     public CompletionStage<Session> openSession(String name, String jwt) {
         return CompletableFuture.completedStage(name).thenCompose(same -> {
-            Grant grant = grant(name).filter(found -> found.oidc() != null).orElseThrow(() -> removed(name));
-            unexpired(Caller.of(grant));
+            Grant grant = grant(name).filter(found -> found.oidc() != null).orElseThrow(() -> grantRemoved(name));
+            requireUnexpired(Caller.of(grant));
             return idTokens.verify(grant, jwt).thenApply(claims -> {
                 long end = clock.millis() + SESSION_LIFETIME.toMillis();
                 Caller caller = new Caller(
@@ -85,16 +85,16 @@ public final class Authenticator {
     }
 
     /** Returns the caller, or throws an {@link UnauthenticatedException} if the caller has expired or its grant has been removed. */
-    public Caller confirm(Caller caller) {
+    public Caller revalidate(Caller caller) {
         grant(caller.grant().name(), caller.grant().id());
-        return unexpired(caller);
+        return requireUnexpired(caller);
     }
 
     private Grant grant(String name, String id) {
-        return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> removed(name));
+        return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> grantRemoved(name));
     }
 
-    private Caller unexpired(Caller caller) {
+    private Caller requireUnexpired(Caller caller) {
         if (caller.expiresMillis() != 0 && clock.millis() >= caller.expiresMillis()) {
             throw new UnauthenticatedException(
                     caller.grant().name(),
@@ -105,7 +105,7 @@ public final class Authenticator {
         return caller;
     }
 
-    private static UnauthenticatedException removed(String grant) {
+    private static UnauthenticatedException grantRemoved(String grant) {
         return new UnauthenticatedException(
                 grant,
                 "the token is not valid on this node: its grant '" + PlainText.of(grant)

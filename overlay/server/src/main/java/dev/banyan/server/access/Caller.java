@@ -30,7 +30,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     }
 
     /** Returns this caller with the CI job that the client reports, unless the ID token has already identified the job. */
-    public Caller withStatedJob(String stated) {
+    public Caller withReportedJob(String stated) {
         return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
     }
 
@@ -80,7 +80,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     /** Requires {@link #can(Verb, String)}. */
     public void require(Verb verb, String name) {
         require(verb);
-        if (verb == Verb.SEND && (RESERVED_NAME.matcher(name).matches() || StoredImages.isName(name))) {
+        if (verb == Verb.SEND && (RESERVED_NAME.matcher(name).matches() || StoredImages.isRepositoryName(name))) {
             throw new ForbiddenException("the name '" + PlainText.of(name) + "' is reserved; choose another one");
         }
         if (!can(verb, name)) {
@@ -90,9 +90,9 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         }
     }
 
-    /** Requires {@link #covers} for the selector of a deployment or an image. */
+    /** Requires {@link #coversSelector} for the selector of a deployment or an image. */
     public void requireCovered(String name, String selector) {
-        if (!covers(selector)) {
+        if (!coversSelector(selector)) {
             throw refusal(
                     "include all members that " + PlainText.of(name) + " targets",
                     grant.permissions().selector());
@@ -115,17 +115,17 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     }
 
     /** Returns the grant's selector; empty for all members. */
-    public Optional<Selector> limit() {
-        return grant.permissions().limit();
+    public Optional<Selector> grantSelector() {
+        return grant.permissions().parsedSelector();
     }
 
     /** Whether a member with these labels is within the grant. */
-    public boolean reaches(Map<String, String> labels) {
-        return limit().map(limit -> limit.matches(labels)).orElse(true);
+    public boolean includesMember(Map<String, String> labels) {
+        return grantSelector().map(limit -> limit.matches(labels)).orElse(true);
     }
 
     /** Whether a selector, which is empty for all members, can match only members within the grant. */
-    public boolean covers(String selector) {
+    public boolean coversSelector(String selector) {
         return Selectors.implies(selector, grant.permissions().selector());
     }
 
@@ -134,24 +134,24 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
      *
      * @throws ForbiddenException if no member can match both
      */
-    public Optional<Selector> bound(Optional<Selector> requested) {
+    public Optional<Selector> restrict(Optional<Selector> requested) {
         if (requested.isEmpty()) {
-            return limit();
+            return grantSelector();
         }
         String given = requested.get().toString();
         String limit = grant.permissions().selector();
-        if (covers(given)) {
+        if (coversSelector(given)) {
             return requested;
         }
-        if (Selectors.contradict(limit, given)) {
+        if (Selectors.areDisjoint(limit, given)) {
             throw refusal("include the members with " + PlainText.of(given), limit);
         }
-        return Optional.of(Selector.parse(Selectors.both(limit, given)));
+        return Optional.of(Selector.parse(Selectors.intersection(limit, given)));
     }
 
-    /** As {@link #bound(Optional)}, for the recipients of a transfer. */
-    public SendOptions bound(SendOptions options) {
-        return bound(Selector.in(options.receivers()))
+    /** As {@link #restrict(Optional)}, for the recipients of a transfer. */
+    public SendOptions restrict(SendOptions options) {
+        return restrict(Selector.in(options.receivers()))
                 .map(options::withSelector)
                 .orElse(options);
     }

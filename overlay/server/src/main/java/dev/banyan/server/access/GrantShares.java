@@ -7,7 +7,7 @@ import java.util.Map;
 public final class GrantShares {
     private final long perGrantMax;
     private final long totalMax;
-    private final Map<String, Long> used = new HashMap<>();
+    private final Map<String, Long> usedByGrant = new HashMap<>();
 
     public GrantShares(long perGrantMax, long totalMax) {
         this.perGrantMax = perGrantMax;
@@ -15,13 +15,13 @@ public final class GrantShares {
     }
 
     public synchronized boolean hasRoom(String grant, long amount) {
-        return used.getOrDefault(grant, 0L) + amount <= perGrantMax
-                && used.values().stream().mapToLong(Long::longValue).sum() + amount <= totalMax;
+        return usedByGrant.getOrDefault(grant, 0L) + amount <= perGrantMax
+                && usedByGrant.values().stream().mapToLong(Long::longValue).sum() + amount <= totalMax;
     }
 
     /** Adds to a grant's usage, even beyond the quotas. */
     public synchronized void add(String grant, long amount) {
-        used.merge(grant, amount, Long::sum);
+        usedByGrant.merge(grant, amount, Long::sum);
     }
 
     /** Adds to a grant's usage if both quotas allow it, and returns whether they do. */
@@ -34,6 +34,6 @@ public final class GrantShares {
     }
 
     public synchronized void release(String grant, long amount) {
-        used.computeIfPresent(grant, (key, before) -> before == amount ? null : before - amount);
+        usedByGrant.computeIfPresent(grant, (key, before) -> before == amount ? null : before - amount);
     }
 }

@@ -51,7 +51,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             JWSAlgorithm.ES512);
 
     /** The EdDSA algorithms. The JDK verifies them here, because Nimbus would need a further library. */
-    private static final Set<JWSAlgorithm> EDWARDS =
+    private static final Set<JWSAlgorithm> EDDSA_ALGORITHMS =
             Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519, JWSAlgorithm.Ed448);
 
     /** The DER header of a SubjectPublicKeyInfo for each curve, in hexadecimal (RFC 8410). */
@@ -59,7 +59,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             Map.of(Curve.Ed25519, "302a300506032b6570032100", Curve.Ed448, "3043300506032b6571033a00");
 
     /** The accepted {@code typ} headers. Issuers sign other types, such as access and logout tokens, with the same keys. */
-    private static final Pattern TYPE = Pattern.compile("(?i)(application/)?(jwt|jose)");
+    private static final Pattern ACCEPTED_TYPE = Pattern.compile("(?i)(application/)?(jwt|jose)");
 
     /** A new token must be accepted even if the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
@@ -69,11 +69,11 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         OidcTrust trust = Objects.requireNonNull(grant.oidc());
         SignedJWT token = parse(grant, jwt);
         Optional<JWTClaimsSet> signed =
-                keys.cached(trust.issuer(), IssuerKeys.FRESH_TIME).flatMap(cached -> signedClaims(token, cached));
+                keys.cached(trust.issuer(), IssuerKeys.FRESH_AGE_MAX).flatMap(cached -> claimsIfSigned(token, cached));
         CompletionStage<JWTClaimsSet> claims = signed.isPresent()
                 ? CompletableFuture.completedStage(signed.get())
-                : withCurrentKeys(grant, trust.issuer(), token);
-        return claims.thenApply(verified -> accepted(grant, trust, verified));
+                : verifyWithNewKeys(grant, trust.issuer(), token);
+        return claims.thenApply(verified -> requireValidClaims(grant, trust, verified));
     }
 
     private static SignedJWT parse(Grant grant, String jwt) {
@@ -86,11 +86,11 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             throw refusal(grant, "is not a signed JWT");
         }
         JWSHeader header = token.getHeader();
-        if (!ALGORITHMS.contains(header.getAlgorithm()) && !EDWARDS.contains(header.getAlgorithm())) {
+        if (!ALGORITHMS.contains(header.getAlgorithm()) && !EDDSA_ALGORITHMS.contains(header.getAlgorithm())) {
             throw refusal(grant, "is not signed with RSA, ECDSA or EdDSA");
         }
         if (header.getType() != null
-                && !TYPE.matcher(header.getType().getType()).matches()) {
+                && !ACCEPTED_TYPE.matcher(header.getType().getType()).matches()) {
             throw refusal(grant, "has the type " + quoted(header.getType()) + ", not 'JWT'");
         }
         if (!Objects.requireNonNull(grant.oidc()).issuer().equals(issuer)) {
@@ -100,25 +100,26 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     }
 
     /** Verifies with newly downloaded keys, which the issuer may have rotated, or with stale keys if the download fails. */
-    private CompletionStage<JWTClaimsSet> withCurrentKeys(Grant grant, String issuer, SignedJWT token) {
+    private CompletionStage<JWTClaimsSet> verifyWithNewKeys(Grant grant, String issuer, SignedJWT token) {
         return keys.download(issuer)
                 .handle((current, failure) -> failure == null
-                        ? signedClaims(token, current).orElseThrow(() -> refusal(grant, "is not signed by its issuer"))
-                        : keys.cached(issuer, IssuerKeys.STALE_TIME)
-                                .flatMap(stale -> signedClaims(token, stale))
+                        ? claimsIfSigned(token, current)
+                                .orElseThrow(() -> refusal(grant, "is not signed by its issuer"))
+                        : keys.cached(issuer, IssuerKeys.STALE_AGE_MAX)
+                                .flatMap(stale -> claimsIfSigned(token, stale))
                                 .orElseThrow(() -> failure instanceof CompletionException wrapped
                                         ? wrapped
                                         : new CompletionException(failure)));
     }
 
-    private static Optional<JWTClaimsSet> signedClaims(SignedJWT token, JWKSet keys) {
+    private static Optional<JWTClaimsSet> claimsIfSigned(SignedJWT token, JWKSet keys) {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
         processor.setJWSTypeVerifier((type, context) -> {});
         // The claims are checked afterwards, so that a refusal can name the claim.
         processor.setJWTClaimsSetVerifier((claims, context) -> {});
         try {
-            if (!EDWARDS.contains(token.getHeader().getAlgorithm())) {
+            if (!EDDSA_ALGORITHMS.contains(token.getHeader().getAlgorithm())) {
                 return Optional.of(processor.process(token, null));
             }
             boolean isSigned = token.getHeader().getCriticalParams() == null
@@ -144,7 +145,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         }
     }
 
-    private JWTClaimsSet accepted(Grant grant, OidcTrust trust, JWTClaimsSet claims) {
+    private JWTClaimsSet requireValidClaims(Grant grant, OidcTrust trust, JWTClaimsSet claims) {
         Instant now = clock.instant();
         if (claims.getExpirationTime() == null) {
             throw refusal(grant, "has no expiry");

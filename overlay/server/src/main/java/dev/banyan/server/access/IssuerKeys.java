@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.text.ParseException;
@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class IssuerKeys {
     /** A key that the issuer has withdrawn is accepted for this long at most. */
-    static final Duration FRESH_TIME = Duration.ofMinutes(5);
+    static final Duration FRESH_AGE_MAX = Duration.ofMinutes(5);
 
-    /** Replaces {@link #FRESH_TIME} while the issuer is unreachable. */
-    static final Duration STALE_TIME = Duration.ofHours(1);
+    /** Replaces {@link #FRESH_AGE_MAX} while the issuer is unreachable. */
+    static final Duration STALE_AGE_MAX = Duration.ofHours(1);
 
     /** The minimum time between downloads. Anyone can cause a download, by presenting a token with an unknown key. */
     static final Duration DOWNLOAD_INTERVAL = Duration.ofSeconds(3);
@@ -49,13 +49,13 @@ public final class IssuerKeys {
     private static final int DOCUMENT_BYTES_MAX = 256 << 10;
     private static final int OK = 200;
 
-    private final Supplier<Origin> client;
+    private final Supplier<OriginClient> client;
     private final Executor blocking;
     private final InstantSource clock;
     private final Map<String, Issuer> issuers = new ConcurrentHashMap<>();
 
     /** @param client supplies the HTTP client, which uses the node's proxies and trusted CAs */
-    public IssuerKeys(Supplier<Origin> client, Executor blocking, InstantSource clock) {
+    public IssuerKeys(Supplier<OriginClient> client, Executor blocking, InstantSource clock) {
         this.client = client;
         this.blocking = blocking;
         this.clock = clock;
@@ -78,9 +78,9 @@ public final class IssuerKeys {
     private final class Issuer {
         private final String url;
         private @Nullable JWKSet keys;
-        private Instant downloaded = Instant.EPOCH;
-        private Instant attempted = Instant.EPOCH;
-        private Instant warned = Instant.EPOCH;
+        private Instant downloadedAt = Instant.EPOCH;
+        private Instant attemptedAt = Instant.EPOCH;
+        private Instant warnedAt = Instant.EPOCH;
         private @Nullable CompletableFuture<JWKSet> result;
 
         /** Tracked apart from {@link #result}, because a download can still be running after its result has timed out. */
@@ -91,45 +91,45 @@ public final class IssuerKeys {
         }
 
         synchronized Optional<JWKSet> cached(Duration ageMax) {
-            return Optional.ofNullable(keys).filter(known -> since(downloaded).compareTo(ageMax) < 0);
+            return Optional.ofNullable(keys).filter(known -> since(downloadedAt).compareTo(ageMax) < 0);
         }
 
         synchronized CompletionStage<JWKSet> download() {
             if (result == null || !isRunning) {
                 isRunning = true;
-                long waitMillis = DOWNLOAD_INTERVAL.minus(since(attempted)).toMillis();
+                long waitMillis = DOWNLOAD_INTERVAL.minus(since(attemptedAt)).toMillis();
                 result = CompletableFuture.supplyAsync(
-                                this::run,
+                                this::fetchAndCache,
                                 CompletableFuture.delayedExecutor(waitMillis, TimeUnit.MILLISECONDS, blocking))
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(this::unavailable);
+                        .exceptionally(this::warnAndThrow);
             }
             return result;
         }
 
-        private JWKSet run() {
+        private JWKSet fetchAndCache() {
             try {
                 JWKSet fetched = fetch(url);
                 synchronized (this) {
                     keys = fetched;
-                    downloaded = clock.instant();
+                    downloadedAt = clock.instant();
                 }
                 return fetched;
             } catch (IOException e) {
                 throw new CompletionException(e);
             } finally {
                 synchronized (this) {
-                    attempted = clock.instant();
+                    attemptedAt = clock.instant();
                     isRunning = false;
                 }
             }
         }
 
-        private synchronized JWKSet unavailable(Throwable failure) {
+        private synchronized JWKSet warnAndThrow(Throwable failure) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            if (since(warned).compareTo(WARNING_INTERVAL) >= 0) {
-                warned = clock.instant();
+            if (since(warnedAt).compareTo(WARNING_INTERVAL) >= 0) {
+                warnedAt = clock.instant();
                 LOG.warn(
                         "cannot obtain the keys of the OIDC issuer {}: {}",
                         url,
@@ -146,20 +146,20 @@ public final class IssuerKeys {
 
     private JWKSet fetch(String issuer) throws IOException {
         URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        boolean isLoopbackHttp = !OidcTrust.isProtected(discovery, false);
-        OriginAnswer answer = client.get().ask(discovery, FetchOptions.defaults(), "GET");
-        JsonNode configuration = read(discovery, answer, isLoopbackHttp);
+        boolean isLoopbackHttp = !OidcTrust.isSecureUrl(discovery, false);
+        OriginResponse answer = client.get().sendToUri(discovery, FetchOptions.defaults(), "GET");
+        JsonNode configuration = readJson(discovery, answer, isLoopbackHttp);
         if (!configuration.path("issuer").asText().equals(issuer)) {
             throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
                     + "; create the grant with exactly that value");
         }
-        URI location = Origin.requireUri(configuration.path("jwks_uri").asText());
-        if (!OidcTrust.isProtected(location, isLoopbackHttp)) {
+        URI location = OriginClient.requireUri(configuration.path("jwks_uri").asText());
+        if (!OidcTrust.isSecureUrl(location, isLoopbackHttp)) {
             throw new IOException("its jwks_uri does not use HTTPS: " + location);
         }
         List<JWK> keys = new ArrayList<>();
-        for (JsonNode key : read(
-                        location, client.get().askNamedBy(answer, location, FetchOptions.defaults()), isLoopbackHttp)
+        for (JsonNode key : readJson(
+                        location, client.get().getUriNamedBy(answer, location, FetchOptions.defaults()), isLoopbackHttp)
                 .path("keys")) {
             try {
                 keys.add(JWK.parse(key.toString()));
@@ -175,10 +175,10 @@ public final class IssuerKeys {
     }
 
     /** Parses and closes a response. It may come from a loopback HTTP URL only if the issuer's own URL is one ({@code isLoopbackHttp}). */
-    private static JsonNode read(URI uri, OriginAnswer answer, boolean isLoopbackHttp) throws IOException {
+    private static JsonNode readJson(URI uri, OriginResponse answer, boolean isLoopbackHttp) throws IOException {
         try (answer) {
             if (!answer.responses().stream()
-                    .allMatch(response -> OidcTrust.isProtected(response.url().toUri(), isLoopbackHttp))) {
+                    .allMatch(response -> OidcTrust.isSecureUrl(response.url().toUri(), isLoopbackHttp))) {
                 throw new IOException(uri + " redirects to a URL without HTTPS");
             }
             if (answer.status() != OK) {

@@ -29,20 +29,20 @@ public record OidcTrust(String issuer, String audience, Map<String, List<String>
             throw new IllegalArgumentException("the audience must not be empty");
         }
         // A hosted provider signs tokens with any audience for all of its customers.
-        if (claims.entrySet().stream().noneMatch(claim -> restricts(claim.getKey(), claim.getValue()))) {
+        if (claims.entrySet().stream().noneMatch(claim -> restrictsIdentity(claim.getKey(), claim.getValue()))) {
             throw new IllegalArgumentException("an OIDC grant needs a claim that identifies your project, such as"
                     + " --claim repository=acme/shop; otherwise every user of the issuer could use it");
         }
     }
 
-    private static boolean restricts(String claim, List<String> patterns) {
+    private static boolean restrictsIdentity(String claim, List<String> patterns) {
         return !List.of("iss", "aud").contains(claim)
                 && !patterns.isEmpty()
                 && patterns.stream().noneMatch(pattern -> pattern.matches("[*/:]*"));
     }
 
     /** Whether nobody on the network can forge a response: the URL uses HTTPS or, if that is allowed, HTTP on a loopback address. */
-    static boolean isProtected(URI url, boolean allowsLoopback) {
+    static boolean isSecureUrl(URI url, boolean allowsLoopback) {
         return url.getHost() != null
                 && ("https".equalsIgnoreCase(url.getScheme())
                         || (allowsLoopback && "http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())));
@@ -54,7 +54,7 @@ public record OidcTrust(String issuer, String audience, Map<String, List<String>
             return url.getRawQuery() == null
                     && url.getRawFragment() == null
                     && url.getRawUserInfo() == null
-                    && isProtected(url, true);
+                    && isSecureUrl(url, true);
         } catch (URISyntaxException e) {
             return false;
         }

@@ -40,7 +40,7 @@ public record Permissions(
     }
 
     /** Returns the selector; empty for all members. */
-    public Optional<Selector> limit() {
+    public Optional<Selector> parsedSelector() {
         return selector.isEmpty() ? Optional.empty() : Optional.of(Selector.parse(selector));
     }
 }

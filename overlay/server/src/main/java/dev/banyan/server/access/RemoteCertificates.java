@@ -49,7 +49,7 @@ public final class RemoteCertificates {
             return new RemoteCertificates(settings.supplied().get().read(), Optional.empty(), "");
         }
         CertificateAuthority authority = directory.authority(node.name());
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         Instant now = Instant.now();
         X509Certificate issued = authority.issueForHosts(
                 node.name(),

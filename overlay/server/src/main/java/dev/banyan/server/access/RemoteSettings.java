@@ -20,13 +20,13 @@ import java.util.Optional;
  * @param uploadBytesMax the size limit of one upload
  */
 public record RemoteSettings(
-        String host, int port, List<String> addresses, Optional<Supplied> supplied, long uploadBytesMax) {
+        String host, int port, List<String> addresses, Optional<CertificateFiles> supplied, long uploadBytesMax) {
     private static final long UPLOAD_BYTES_DEFAULT = 16L << 30;
     private static final long UPLOAD_BYTES_MAX = 256L << 30;
     private static final int ADDRESSES_MAX = 8;
 
     /** The PEM files of a certificate that the operator supplies. Both paths may name the same file. */
-    public record Supplied(Path certificate, Path key) {
+    public record CertificateFiles(Path certificate, Path key) {
         Signer read() throws IOException {
             return Signer.read(key, certificate);
         }
@@ -45,7 +45,7 @@ public record RemoteSettings(
         String advertised = given.isEmpty() || Hosts.isWildcard(host) ? link.advertisedHost() : host;
         List<String> addresses = remote.texts("addresses", List.of());
         if (addresses.size() > ADDRESSES_MAX) {
-            throw remote.bad("addresses", "must be at most " + ADDRESSES_MAX + " addresses, was " + addresses);
+            throw remote.invalid("addresses", "must be at most " + ADDRESSES_MAX + " addresses, was " + addresses);
         }
         return Optional.of(new RemoteSettings(
                 host,
@@ -63,7 +63,7 @@ public record RemoteSettings(
     public void requireCertificates(Section banyan) {
         if (SecuritySettings.from(banyan.section("security")).credentials().isEmpty()) {
             throw banyan.section("remote")
-                    .bad(
+                    .invalid(
                             "port",
                             "needs a node with a certificate, because grants mean nothing in a cluster that anyone can"
                                     + " join; set the node up with 'banyan init' or 'banyan join', or set banyan.security");
@@ -73,7 +73,7 @@ public record RemoteSettings(
                 supplied.get().read();
             }
         } catch (IOException e) {
-            throw banyan.section("remote").bad("certificate", String.valueOf(e.getMessage()));
+            throw banyan.section("remote").invalid("certificate", String.valueOf(e.getMessage()));
         }
     }
 
@@ -81,7 +81,7 @@ public record RemoteSettings(
         try {
             return Hosts.parse(text);
         } catch (IllegalArgumentException e) {
-            throw remote.bad("host", "must be an IP address or a host name, was '" + text + "'");
+            throw remote.invalid("host", "must be an IP address or a host name, was '" + text + "'");
         }
     }
 
@@ -95,18 +95,18 @@ public record RemoteSettings(
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw remote.bad("addresses", "must be addresses such as \"deploy.example.com:7443\", was '" + text + "'");
+        throw remote.invalid("addresses", "must be addresses such as \"deploy.example.com:7443\", was '" + text + "'");
     }
 
-    private static Optional<Supplied> supplied(Section remote) {
+    private static Optional<CertificateFiles> supplied(Section remote) {
         Optional<Path> certificate = remote.optionalPath("certificate", "");
         Optional<Path> key = remote.optionalPath("key", "");
         if (certificate.isPresent() != key.isPresent()) {
-            throw remote.bad(
+            throw remote.invalid(
                     certificate.isPresent() ? "key" : "certificate",
                     "must be a PEM file if either certificate or key is set, was ''; set both, or neither");
         }
-        return certificate.map(file -> new Supplied(file, key.orElseThrow()));
+        return certificate.map(file -> new CertificateFiles(file, key.orElseThrow()));
     }
 
     /** Returns the distinct host names and IP addresses of {@link #addresses}. */

@@ -35,10 +35,10 @@ public final class RemoteTls {
     private volatile SSLContext context;
 
     /** Guarded by this object. */
-    private Inputs loaded;
+    private ReloadTriggers loaded;
 
     /** The certificates are reloaded when any input changes. {@code day} renews the certificate for the advertised addresses daily. */
-    private record Inputs(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
+    private record ReloadTriggers(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */
     public RemoteTls(RemoteSettings settings, AccessDirectory directory, Supplier<RemoteCertificates.NodeIdentity> node)
@@ -46,23 +46,23 @@ public final class RemoteTls {
         this.settings = settings;
         this.directory = directory;
         this.node = node;
-        this.loaded = inputs();
+        this.loaded = reloadTriggers();
         this.context = contextOf(RemoteCertificates.load(settings, directory, node.get()));
     }
 
     /** Loads the certificates again if they have changed, and keeps the previous ones if that fails. Blocks. */
     public synchronized void refresh() throws IOException {
-        Inputs current = inputs();
+        ReloadTriggers current = reloadTriggers();
         if (!current.equals(loaded)) {
             context = contextOf(RemoteCertificates.load(settings, directory, node.get()));
             loaded = current;
         }
     }
 
-    private Inputs inputs() throws IOException {
+    private ReloadTriggers reloadTriggers() throws IOException {
         List<String> hashes = new ArrayList<>();
         if (settings.supplied().isPresent()) {
-            RemoteSettings.Supplied files = settings.supplied().get();
+            RemoteSettings.CertificateFiles files = settings.supplied().get();
             for (Path file : List.of(files.certificate(), files.key())) {
                 try {
                     hashes.add(Sha256.hex(Files.readAllBytes(file)));
@@ -71,7 +71,7 @@ public final class RemoteTls {
                 }
             }
         }
-        return new Inputs(node.get().signer().chain(), hashes, LocalDate.now(ZoneOffset.UTC));
+        return new ReloadTriggers(node.get().signer().chain(), hashes, LocalDate.now(ZoneOffset.UTC));
     }
 
     /** Returns the engine for a new connection. */

@@ -61,7 +61,7 @@ public record ServerPin(List<String> keyIds, String node) {
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
             if (pin.node.isEmpty() && socket instanceof SSLSocket tls) {
-                tls.setSSLParameters(verifyingHost(tls.getSSLParameters()));
+                tls.setSSLParameters(withHostCheck(tls.getSSLParameters()));
                 validator(chain).checkServerTrusted(chain, type, socket);
             } else {
                 checkServerTrusted(chain, type);
@@ -72,7 +72,7 @@ public record ServerPin(List<String> keyIds, String node) {
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
             if (pin.node.isEmpty()) {
-                engine.setSSLParameters(verifyingHost(engine.getSSLParameters()));
+                engine.setSSLParameters(withHostCheck(engine.getSSLParameters()));
                 validator(chain).checkServerTrusted(chain, type, engine);
             } else {
                 checkServerTrusted(chain, type);
@@ -87,7 +87,7 @@ public record ServerPin(List<String> keyIds, String node) {
             }
         }
 
-        private static SSLParameters verifyingHost(SSLParameters parameters) {
+        private static SSLParameters withHostCheck(SSLParameters parameters) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             return parameters;
         }
@@ -101,13 +101,13 @@ public record ServerPin(List<String> keyIds, String node) {
             }
             if (pin.node.isEmpty()) {
                 anchors.addAll(authorities);
-                anchors.addAll(List.of(Certificates.trusting(null).getAcceptedIssuers()));
+                anchors.addAll(List.of(Certificates.trustManager(null).getAcceptedIssuers()));
             }
             if (anchors.isEmpty()) {
                 throw new CertificateException("the server's certificate does not match the token; a proxy may be"
                         + " intercepting TLS, or the node has another CA now and the token must be replaced");
             }
-            return Certificates.trusting(anchors);
+            return Certificates.trustManager(anchors);
         }
 
         @Override

@@ -35,7 +35,7 @@ public interface AdminBackend {
     CompletionStage<TreeReport> tree();
 
     /** Asks a member why it chose its parent; empty if the member is unknown. */
-    Optional<CompletionStage<WhyReport>> why(String member);
+    Optional<CompletionStage<WhyReport>> explainParent(String member);
 
     NodeLimits limits();
 
@@ -80,7 +80,7 @@ public interface AdminBackend {
      *
      * @throws dev.banyan.overlay.OverlayException if the table name is invalid
      */
-    StateTable<byte[]> state(String table);
+    StateTable<byte[]> stateTable(String table);
 
     /**
      * Returns the interface for asking and answering queries on a topic.
@@ -90,7 +90,7 @@ public interface AdminBackend {
     Questions<byte[], byte[]> questions(String topic);
 
     /** Completes when the node has left its group. */
-    CompletionStage<?> left();
+    CompletionStage<?> whenLeft();
 
     CompletionStage<Health> health();
 

@@ -33,7 +33,7 @@ public final class AdminFiles {
      */
     public AdminToken newToken() {
         AdminToken token = AdminToken.random();
-        write(TOKEN, token.digits());
+        write(TOKEN, token.secret());
         return token;
     }
 
@@ -42,7 +42,7 @@ public final class AdminFiles {
      *
      * @throws OverlayException if the file cannot be written
      */
-    public void address(InetSocketAddress bound) {
+    public void writeAddress(InetSocketAddress bound) {
         String host = bound.getAddress().getHostAddress();
         write(ADDRESS, (bound.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + bound.getPort());
     }
@@ -52,7 +52,7 @@ public final class AdminFiles {
         try {
             AtomicFile.at(target)
                     .withPermissions(Permissions.PRIVATE_FILE)
-                    .writeEvenIfFull((line + "\n").getBytes(StandardCharsets.UTF_8));
+                    .writeEvenIfDiskFull((line + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new OverlayException(
                     "cannot write " + target + ": " + e

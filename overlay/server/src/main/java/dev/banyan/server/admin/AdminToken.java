@@ -9,10 +9,10 @@ import java.util.HexFormat;
 public final class AdminToken {
     private static final int RANDOM_BYTES = 32;
 
-    private final String digits;
+    private final String secret;
 
-    private AdminToken(String digits) {
-        this.digits = digits;
+    private AdminToken(String secret) {
+        this.secret = secret;
     }
 
     /** Generates a token. {@link AdminFiles#newToken} also writes it to the state directory. */
@@ -30,22 +30,22 @@ public final class AdminToken {
     /** Whether the presented text is this token. Compares in constant time. */
     public boolean matches(String presented) {
         return MessageDigest.isEqual(
-                digits.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
+                secret.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the secret itself. Never log it. */
-    public String digits() {
-        return digits;
+    public String secret() {
+        return secret;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof AdminToken token && matches(token.digits);
+        return other instanceof AdminToken token && matches(token.secret);
     }
 
     @Override
     public int hashCode() {
-        return digits.hashCode();
+        return secret.hashCode();
     }
 
     /** Omits the secret, to keep it out of logs. */

@@ -15,16 +15,16 @@ public interface ImageBackend {
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
      * @param addresses the addresses of the remote port, which are removed from the start of the images' names
-     * @param limit the selector of the client's grant; empty for all members. A push without a selector inherits one within it
-     * @param permit receives each repository before anything is recorded, and throws to refuse the push
+     * @param grantSelector the selector of the client's grant; empty for all members. A push without a selector inherits one within it
+     * @param authorize receives each repository before anything is recorded, and throws to refuse the push
      */
     PushReport push(
             InputStream archive,
             long unpackedBytesMax,
             List<String> addresses,
             ImageRequest request,
-            String limit,
-            Consumer<String> permit);
+            String grantSelector,
+            Consumer<String> authorize);
 
     /** Returns the images by repository, the newest first. */
     List<ImageLine> list();
@@ -35,7 +35,7 @@ public interface ImageBackend {
     /**
      * Removes a tag, a digest or all tags of a repository, and returns what was removed.
      *
-     * @param limit the selector of the client's grant; empty for all members. Only pushes that target no other members are removed
+     * @param grantSelector the selector of the client's grant; empty for all members. Only pushes that target no other members are removed
      */
-    CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit);
+    CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector);
 }

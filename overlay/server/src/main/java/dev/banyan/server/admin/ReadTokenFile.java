@@ -18,7 +18,7 @@ final class ReadTokenFile {
     static final int LENGTH_MIN = 16;
     private static final int LENGTH_MAX = 4096;
     /** The syntax of bearer tokens in RFC 6750. */
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+    private static final Pattern TOKEN_SYNTAX = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
     private ReadTokenFile() {}
 
@@ -28,21 +28,21 @@ final class ReadTokenFile {
      * @throws com.typesafe.config.ConfigException if there is no usable token in it
      */
     static Optional<AdminToken> read(Section section, String key) {
-        return section.optionalPath(key).map(file -> token(section, key, file));
+        return section.optionalPath(key).map(file -> readToken(section, key, file));
     }
 
-    private static AdminToken token(Section section, String key, Path file) {
+    private static AdminToken readToken(Section section, String key, Path file) {
         String token;
         try {
             if (Files.size(file) > LENGTH_MAX) {
-                throw section.bad(
+                throw section.invalid(
                         key,
                         "must name a file that contains only a token; " + file + " has " + Files.size(file)
                                 + " bytes, more than " + LENGTH_MAX);
             }
             token = TextFile.read(file, LENGTH_MAX).strip();
         } catch (IOException e) {
-            throw section.unavailable(key, "must name a file with a token; " + why(file, e));
+            throw section.unavailable(key, "must name a file with a token; " + describeFailure(file, e));
         }
         if (!isUsable(token)) {
             throw section.unavailable(
@@ -56,10 +56,10 @@ final class ReadTokenFile {
     }
 
     static boolean isUsable(String token) {
-        return FORM.matcher(token).matches() && token.length() >= LENGTH_MIN;
+        return TOKEN_SYNTAX.matcher(token).matches() && token.length() >= LENGTH_MIN;
     }
 
-    private static String why(Path file, IOException e) {
+    private static String describeFailure(Path file, IOException e) {
         if (e instanceof NoSuchFileException) {
             return file.toAbsolutePath() + " does not exist; create it, for example with 'openssl rand -hex 32'";
         }

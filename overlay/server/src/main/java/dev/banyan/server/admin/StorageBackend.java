@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 /** The admin API's operations on disk space: reporting usage, pruning, and pinning files against eviction. Thread-safe; no method blocks. */
 public interface StorageBackend {
     /** Measures this node's disk usage. */
-    CompletionStage<StorageReport> own();
+    CompletionStage<StorageReport> localUsage();
 
     /** Collects the disk usage of the members that match the selector, or of all members if it is empty. */
-    CompletionStage<StorageReport> ofMembers(Optional<Selector> selector);
+    CompletionStage<StorageReport> memberUsage(Optional<Selector> selector);
 
     /** Removes this node's unprotected items of the given kinds. */
     CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun);

@@ -84,7 +84,7 @@ public interface TopicBackend {
     CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
 
     /** Claims an idempotency key before its messages are published; see {@link dev.banyan.overlay.topic.store.DurableTopics#claim}. */
-    CompletionStage<List<Receipt>> claim(String topic, String key, int count, Duration timeout, Future<?> ended);
+    CompletionStage<List<Receipt>> claimKey(String topic, String key, int count, Duration timeout, Future<?> ended);
 
     /** Saves the read position of the durable subscriber with this name, including all its acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);

@@ -25,7 +25,7 @@ final class TopicTokensFile {
     private static final Pattern ORIGIN = Pattern.compile(
             "(?!http://.*:80$|https://.*:443$)[a-z][a-z0-9+.-]*://([a-z0-9_.-]+|\\[[0-9a-f:]+])(:[0-9]{1,5})?");
 
-    private static final String FORM =
+    private static final String ERROR_PREFIX =
             "must name a file with entries such as shop { token = \"...\", publish = [\"orders.>\"], subscribe = [\"prices.*\"] }; ";
 
     private TopicTokensFile() {}
@@ -43,14 +43,15 @@ final class TopicTokensFile {
         try {
             return tokens(ConfigFile.parse(file.get()).resolve());
         } catch (ConfigException.IO e) {
-            throw section.unavailable(key, FORM + "cannot read " + e.getMessage());
+            throw section.unavailable(key, ERROR_PREFIX + "cannot read " + e.getMessage());
         } catch (ConfigException e) {
             ConfigOrigin origin = (e.getCause() instanceof ConfigException syntax ? syntax : e).origin();
-            throw section.bad(
+            throw section.invalid(
                     key,
-                    FORM + file.get() + " is malformed" + (origin == null ? "" : " in line " + origin.lineNumber()));
+                    ERROR_PREFIX + file.get() + " is malformed"
+                            + (origin == null ? "" : " in line " + origin.lineNumber()));
         } catch (IllegalArgumentException e) {
-            throw section.bad(key, FORM + "in " + file.get() + ", " + e.getMessage());
+            throw section.invalid(key, ERROR_PREFIX + "in " + file.get() + ", " + e.getMessage());
         }
     }
 

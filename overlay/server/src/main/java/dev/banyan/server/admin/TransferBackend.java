@@ -33,13 +33,13 @@ public interface TransferBackend {
      * Returns each recipient's progress as far as this node knows it; empty if the transfer is not in {@link
      * #reports}.
      */
-    Optional<TransferMembers> members(String id);
+    Optional<TransferMembers> recipientProgress(String id);
 
     /** Returns the progress of a transfer that was started through this API; empty if the ID is unknown. */
-    Optional<SendReport> sent(String id);
+    Optional<SendReport> sendReport(String id);
 
     /** Completes normally when a transfer started through this API ends or {@code wait} elapses; at once if the ID is unknown. */
-    CompletionStage<?> ended(String id, Duration wait);
+    CompletionStage<?> whenEnded(String id, Duration wait);
 
     /**
      * Starts sending a file or directory. Blocks while it scans a directory, so call it on a dispatcher for blocking
@@ -91,7 +91,7 @@ public interface TransferBackend {
      * @param bitsPerSecond 0 for no limit
      * @throws dev.banyan.overlay.OverlayException if the transfer has ended
      */
-    Optional<SendReport> limit(String id, long bitsPerSecond);
+    Optional<SendReport> limitRate(String id, long bitsPerSecond);
 
     /**
      * Cancels a transfer that this node started, on all members; empty if the ID is unknown.

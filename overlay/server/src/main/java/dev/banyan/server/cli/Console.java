@@ -37,7 +37,7 @@ public final class Console {
 
     private static final int COLUMNS_MIN = 40;
     /** Masks and values of the file type in the mode of stat(2). */
-    private static final int FILE_TYPE = 0170000;
+    private static final int FILE_TYPE_MASK = 0170000;
 
     private static final int PIPE = 0010000;
     private static final int SOCKET = 0140000;
@@ -45,7 +45,7 @@ public final class Console {
 
     private final PrintStream out;
     private final PrintStream err;
-    private final Features features;
+    private final TerminalFeatures features;
     private final Map<String, String> environment;
     /** The path of stdout; empty if this console does not write to the stdout of the process. */
     private final Optional<Path> outPath;
@@ -62,12 +62,13 @@ public final class Console {
      * @param colour whether colours are allowed on a terminal
      * @param charset the encoding of both streams
      */
-    public record Features(boolean outTerminal, boolean errTerminal, int columns, boolean colour, Charset charset) {
+    public record TerminalFeatures(
+            boolean outTerminal, boolean errTerminal, int columns, boolean colour, Charset charset) {
         /** Reads the properties that the launcher sets, because Java cannot detect which stream is a terminal. */
-        public static Features of(Properties properties, Map<String, String> environment) {
+        public static TerminalFeatures of(Properties properties, Map<String, String> environment) {
             boolean colour = environment.getOrDefault("NO_COLOR", "").isEmpty()
                     && !"dumb".equals(environment.getOrDefault("TERM", ""));
-            return new Features(
+            return new TerminalFeatures(
                     "true".equals(properties.getProperty("banyan.terminal.stdout")),
                     "true".equals(properties.getProperty("banyan.terminal.stderr")),
                     columns(properties.getProperty("banyan.terminal.columns", "")),
@@ -80,19 +81,19 @@ public final class Console {
         }
     }
 
-    public Console(OutputStream out, OutputStream err, Features features) {
+    public Console(OutputStream out, OutputStream err, TerminalFeatures features) {
         this(out, err, features, Map.of());
     }
 
     /** @param environment the environment variables, some of which select a remote node */
-    public Console(OutputStream out, OutputStream err, Features features, Map<String, String> environment) {
+    public Console(OutputStream out, OutputStream err, TerminalFeatures features, Map<String, String> environment) {
         this(out, err, features, environment, Optional.empty(), () -> 0);
     }
 
     private Console(
             OutputStream out,
             OutputStream err,
-            Features features,
+            TerminalFeatures features,
             Map<String, String> environment,
             Optional<Path> outPath,
             LongSupplier unreadBytes) {
@@ -109,7 +110,7 @@ public final class Console {
         return new Console(
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
-                new Features(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+                new TerminalFeatures(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
     }
 
     public static Console ofProcess() {
@@ -117,7 +118,7 @@ public final class Console {
         return new Console(
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
-                Features.of(System.getProperties(), System.getenv()),
+                TerminalFeatures.of(System.getProperties(), System.getenv()),
                 System.getenv(),
                 Optional.of(STDOUT),
                 () -> unreadBytes(stdout));
@@ -129,7 +130,7 @@ public final class Console {
 
     private static int stdoutType() {
         try {
-            return UnixAttributes.mode(STDOUT) & FILE_TYPE;
+            return UnixAttributes.mode(STDOUT) & FILE_TYPE_MASK;
         } catch (IOException unknown) {
             return 0;
         }
@@ -173,7 +174,7 @@ public final class Console {
     }
 
     /** Returns whether the charset has box-drawing characters. */
-    public boolean unicode() {
+    public boolean canDrawBoxes() {
         return features.charset().newEncoder().canEncode('└');
     }
 
@@ -289,22 +290,22 @@ public final class Console {
     }
 
     /** Like {@link #progress(String, long)}, for seconds of virtual time. */
-    public Progress virtualProgress(String task, long totalSeconds) {
+    public Progress virtualTimeProgress(String task, long totalSeconds) {
         return progress(task, totalSeconds, seconds -> seconds + " virtual s");
     }
 
     /** Like {@link #progress(String, long)}, for a number of runs. */
-    public Progress runProgress(String task, long totalRuns) {
+    public Progress runCountProgress(String task, long totalRuns) {
         return progress(task, totalRuns, runs -> Format.count(runs, "run", "runs"));
     }
 
     /**
      * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
-     * {@linkplain Progress#remark remark} before reporting the bytes that it belongs to.
+     * {@linkplain Progress#setRemark remark} before reporting the bytes that it belongs to.
      *
      * @param rateSuffix the text after the rate in the printed lines; may be empty
      */
-    public Progress steadyProgress(String task, long totalBytes, String rateSuffix) {
+    public Progress progressOrLog(String task, long totalBytes, String rateSuffix) {
         return features.errTerminal()
                 ? progress(task, totalBytes)
                 : new ProgressLog(this, task, totalBytes, rateSuffix);

@@ -21,7 +21,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Reports a failure in one line on stderr, and returns its exit code. */
 public final class Failures {
     /** Suggestions for commands that users often guess, where the most similar spelling would suggest the wrong one. */
-    private static final Map<String, String> GUESSES = Map.ofEntries(
+    private static final Map<String, String> CORRECTIONS = Map.ofEntries(
             Map.entry("banyan deployment rollback", "'banyan rollback'"),
             Map.entry("banyan deployment cancel", "'banyan rollback' or 'banyan deployment pause'"),
             Map.entry("banyan deployment create", "'banyan deploy'"),
@@ -57,11 +57,11 @@ public final class Failures {
      */
     static int showUsageError(Console console, ParameterException error, String... arguments) {
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        String hint = fileLikeOption(arguments)
+        String hint = fileNamedLikeOption(arguments)
                 .map(file -> " An argument that starts with a dash is an option; to name the file, write "
                         + ShellWord.of("./" + file) + ".")
-                .or(() -> listWithoutCommas(error, arguments))
-                .or(() -> singularForm(error).or(() -> suggestion(error)).map(s -> " Did you mean " + s + "?"))
+                .or(() -> missingCommasHint(error, arguments))
+                .or(() -> singularSuggestion(error).or(() -> suggestion(error)).map(s -> " Did you mean " + s + "?"))
                 .or(() -> subcommandHint(error))
                 .orElse("");
         String message = withDocumentedValues(error);
@@ -109,7 +109,7 @@ public final class Failures {
         return top.contains(why) ? top : top + ": " + why;
     }
 
-    private static Optional<String> fileLikeOption(String... arguments) {
+    private static Optional<String> fileNamedLikeOption(String... arguments) {
         return Arrays.stream(arguments)
                 .takeWhile(argument -> !argument.equals("--"))
                 .filter(argument -> argument.matches("-.+") && new File(argument).exists())
@@ -130,7 +130,7 @@ public final class Failures {
     }
 
     /** Returns a hint if the values of a list option are separated by spaces, as in {@code --faults kill pause}. */
-    private static Optional<String> listWithoutCommas(ParameterException error, String... arguments) {
+    private static Optional<String> missingCommasHint(ParameterException error, String... arguments) {
         if (!(error instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
             return Optional.empty();
         }
@@ -147,7 +147,7 @@ public final class Failures {
     }
 
     /** Suggests the right command if a command group was typed in the plural, as in {@code members} or {@code transfers cancel}. */
-    private static Optional<String> singularForm(ParameterException error) {
+    private static Optional<String> singularSuggestion(ParameterException error) {
         CommandLine root = error.getCommandLine();
         if (!(error instanceof UnmatchedArgumentException unmatched) || root.getParent() != null) {
             return Optional.empty();
@@ -162,14 +162,14 @@ public final class Failures {
                         .map(command -> "'" + command.getCommandSpec().qualifiedName() + "'");
         String plural = root.getCommandName() + " " + words.get(0);
         return words.stream()
-                .flatMap(word -> guess(plural, word).or(() -> verb.apply(word)).stream())
+                .flatMap(word -> correction(plural, word).or(() -> verb.apply(word)).stream())
                 .findFirst()
-                .or(() -> guess(root.getCommandName(), words.get(0)))
+                .or(() -> correction(root.getCommandName(), words.get(0)))
                 .or(() -> verb.apply("list"));
     }
 
-    private static Optional<String> guess(String command, String word) {
-        return Optional.ofNullable(GUESSES.get(command + " " + word.replaceFirst("=.*", "")));
+    private static Optional<String> correction(String command, String word) {
+        return Optional.ofNullable(CORRECTIONS.get(command + " " + word.replaceFirst("=.*", "")));
     }
 
     /** Lists the subcommands of a command group that was typed without a subcommand. */
@@ -192,7 +192,7 @@ public final class Failures {
             return Optional.empty();
         }
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        return guess(command, unmatched.getUnmatched().get(0))
+        return correction(command, unmatched.getUnmatched().get(0))
                 .or(() -> unmatched.getSuggestions().stream().findFirst().map(name -> "'" + name + "'"))
                 .or(() -> similarOption(unmatched));
     }

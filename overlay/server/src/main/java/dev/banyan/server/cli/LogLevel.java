@@ -48,18 +48,18 @@ public enum LogLevel {
     public void applyToNode() {
         isLevelSet = true;
         apply();
-        applyAtMost("org.apache.pekko", warn);
+        limitVerbosity("org.apache.pekko", warn);
         // Artery warns of every refused connection. The membership log and the event log already name the peer.
-        applyAtMost("org.apache.pekko.remote.artery", error);
+        limitVerbosity("org.apache.pekko.remote.artery", error);
         // Late heartbeats need no action. A node that lacks CPU time reports its own pauses, and an unreachable node
         // still causes a warning.
-        applyAtMost("org.apache.pekko.remote.PhiAccrualFailureDetector", error);
-        applyAtMost("org.apache.pekko.cluster.ClusterHeartbeat", error);
+        limitVerbosity("org.apache.pekko.remote.PhiAccrualFailureDetector", error);
+        limitVerbosity("org.apache.pekko.cluster.ClusterHeartbeat", error);
         // The caller that binds a port reports a conflict itself.
-        applyAtMost("org.apache.pekko.io.TcpListener", off);
+        limitVerbosity("org.apache.pekko.io.TcpListener", off);
     }
 
-    private void applyAtMost(String logger, LogLevel limit) {
+    private void limitVerbosity(String logger, LogLevel limit) {
         Level quieter = limit.level.isGreaterOrEqual(level) ? limit.level : level;
         ((Logger) LoggerFactory.getLogger(logger)).setLevel(showsStackTraces() ? null : quieter);
     }
@@ -68,7 +68,7 @@ public enum LogLevel {
      * Suppresses the warnings of a logger and its descendants, for commands that provoke them. Has no effect unless the
      * level is warn.
      */
-    public static void expectWarningsOf(String logger) {
+    public static void suppressWarningsOf(String logger) {
         Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         @Nullable Level shown = Level.WARN.equals(root.getLevel()) ? Level.ERROR : null;
         ((Logger) LoggerFactory.getLogger(logger)).setLevel(shown);

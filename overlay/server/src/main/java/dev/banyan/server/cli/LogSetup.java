@@ -42,7 +42,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(loggers);
-        encoder.setLayout(new Line());
+        encoder.setLayout(new LineLayout());
         encoder.start();
         ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
         stderr.setContext(loggers);
@@ -69,7 +69,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** The time, the level, the logger without its package, the message, and any stack trace. */
-    static final class Line extends LayoutBase<ILoggingEvent> {
+    static final class LineLayout extends LayoutBase<ILoggingEvent> {
         private static final DateTimeFormatter TIME =
                 DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
         private static final int LEVEL_COLUMNS = 6;

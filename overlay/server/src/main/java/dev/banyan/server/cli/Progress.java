@@ -6,16 +6,16 @@ import java.time.Duration;
 @FunctionalInterface
 public interface Progress extends AutoCloseable {
     /** Reports the completed amount, which must not decrease. */
-    void reached(long bytes);
+    void advanceTo(long bytes);
 
     /** States how long the task had run before this display began. The displayed rate includes that time. */
-    default void ranFor(Duration earlier) {}
+    default void setPriorElapsed(Duration earlier) {}
 
     /** Corrects the total. */
-    default void total(long bytes) {}
+    default void setTotal(long bytes) {}
 
     /** Replaces the short text next to the progress. */
-    default void remark(String text) {}
+    default void setRemark(String text) {}
 
     @Override
     default void close() {}

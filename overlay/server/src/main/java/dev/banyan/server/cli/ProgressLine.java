@@ -11,22 +11,22 @@ final class ProgressLine implements Progress {
     private static final int UPDATE_MILLIS = 200;
 
     private final ProgressBar bar;
-    private final Line line;
+    private final CloseOnceConsumer line;
     private final ProgressText text;
     private final Runnable onClose;
 
     /** Makes close() idempotent. The library closes its consumer only if it has drawn the bar, so ProgressLine closes it too. */
-    private static final class Line extends ConsoleProgressBarConsumer {
-        private volatile boolean ended;
+    private static final class CloseOnceConsumer extends ConsoleProgressBarConsumer {
+        private volatile boolean isClosed;
 
-        Line(PrintStream terminal, int columns) {
+        CloseOnceConsumer(PrintStream terminal, int columns) {
             super(terminal, columns);
         }
 
         @Override
         public void close() {
-            if (!ended) {
-                ended = true;
+            if (!isClosed) {
+                isClosed = true;
                 super.close();
             }
         }
@@ -35,7 +35,7 @@ final class ProgressLine implements Progress {
     ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable onClose) {
         this.onClose = onClose;
         this.text = text;
-        line = new Line(terminal, columns - 1);
+        line = new CloseOnceConsumer(terminal, columns - 1);
         bar = new ProgressBarBuilder()
                 .setTaskName(task)
                 .setInitialMax(total)
@@ -48,22 +48,22 @@ final class ProgressLine implements Progress {
     }
 
     @Override
-    public void reached(long bytes) {
+    public void advanceTo(long bytes) {
         bar.stepTo(bytes);
     }
 
     @Override
-    public void ranFor(Duration earlier) {
-        text.ranFor(earlier);
+    public void setPriorElapsed(Duration earlier) {
+        text.setPriorElapsed(earlier);
     }
 
     @Override
-    public void total(long bytes) {
+    public void setTotal(long bytes) {
         bar.maxHint(bytes);
     }
 
     @Override
-    public void remark(String remark) {
+    public void setRemark(String remark) {
         bar.setExtraMessage(remark);
     }
 

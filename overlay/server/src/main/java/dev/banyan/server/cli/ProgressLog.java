@@ -24,7 +24,7 @@ final class ProgressLog implements Progress {
     }
 
     @Override
-    public void reached(long bytes) {
+    public void advanceTo(long bytes) {
         int step = totalBytes == 0 ? STEPS : (int) (bytes * STEPS / totalBytes);
         if (step > lastShownStep) {
             lastShownStep = step;
@@ -35,18 +35,18 @@ final class ProgressLog implements Progress {
     }
 
     @Override
-    public void ranFor(Duration earlier) {
+    public void setPriorElapsed(Duration earlier) {
         startNanos -= earlier.toNanos();
     }
 
     @Override
-    public void total(long bytes) {
+    public void setTotal(long bytes) {
         totalBytes = bytes;
     }
 
     /** Shown with the next line. */
     @Override
-    public void remark(String remark) {
+    public void setRemark(String remark) {
         this.remark = remark;
     }
 }

@@ -17,11 +17,11 @@ import me.tongfei.progressbar.ProgressState;
  * width.
  */
 final class ProgressText implements ProgressBarRenderer {
-    private static final int BAR_MIN = 12;
-    private static final int BAR_MAX = 32;
+    private static final int BAR_COLUMNS_MIN = 12;
+    private static final int BAR_COLUMNS_MAX = 32;
 
     private final LongFunction<String> formatAmount;
-    private volatile Duration earlier = Duration.ZERO;
+    private volatile Duration priorElapsed = Duration.ZERO;
 
     /**
      * A part of the line.
@@ -35,9 +35,9 @@ final class ProgressText implements ProgressBarRenderer {
         this.formatAmount = formatAmount;
     }
 
-    /** See {@link Progress#ranFor}. */
-    void ranFor(Duration time) {
-        earlier = time;
+    /** See {@link Progress#setPriorElapsed}. */
+    void setPriorElapsed(Duration time) {
+        priorElapsed = time;
     }
 
     @Override
@@ -46,7 +46,7 @@ final class ProgressText implements ProgressBarRenderer {
                 state.getTaskName(),
                 state.getCurrent(),
                 state.getMax(),
-                state.getElapsedAfterStart().plus(earlier),
+                state.getElapsedAfterStart().plus(priorElapsed),
                 state.getExtraMessage().strip(),
                 width);
         // Overwrite the rest of the previous line.
@@ -55,7 +55,7 @@ final class ProgressText implements ProgressBarRenderer {
 
     /** @param remark a short text, such as the number of verified recipients; may be empty */
     String line(String task, long done, long total, Duration elapsed, String remark, int width) {
-        String share = Format.share(done, total);
+        String share = Format.progress(done, total);
         double seconds = elapsed.toMillis() / 1e3;
         boolean moving = done > 0 && seconds > 0;
         List<Part> parts = List.of(
@@ -63,18 +63,18 @@ final class ProgressText implements ProgressBarRenderer {
                 new Part(moving ? formatAmount.apply(Math.round(done / seconds)) + "/s" : "", 3),
                 new Part(moving && done < total ? timeLeft(seconds * (total - done) / done) : "", 2),
                 new Part(remark, 1));
-        String name = Wrapping.name(task, width - length(share) - length(remark));
-        int room = width - name.length() - length(share);
+        String name = Wrapping.shorten(task, width - widthWithGap(share) - widthWithGap(remark));
+        int room = width - name.length() - widthWithGap(share);
         Set<Part> shown = new HashSet<>();
         for (Part part : parts.stream()
                 .filter(part -> !part.text().isEmpty())
                 .sorted(Comparator.comparingInt(Part::rank))
                 .toList()) {
-            if (length(part.text()) > room) {
+            if (widthWithGap(part.text()) > room) {
                 break;
             }
             shown.add(part);
-            room -= length(part.text());
+            room -= widthWithGap(part.text());
         }
         return name + " " + share + bar(done, total, room)
                 + parts.stream()
@@ -83,7 +83,7 @@ final class ProgressText implements ProgressBarRenderer {
                         .collect(Collectors.joining());
     }
 
-    private static int length(String text) {
+    private static int widthWithGap(String text) {
         return text.isEmpty() ? 0 : text.length() + 2;
     }
 
@@ -92,10 +92,10 @@ final class ProgressText implements ProgressBarRenderer {
     }
 
     private static String bar(long done, long total, int room) {
-        if (room < BAR_MIN) {
+        if (room < BAR_COLUMNS_MIN) {
             return "";
         }
-        int inside = Math.min(room, BAR_MAX) - 3;
+        int inside = Math.min(room, BAR_COLUMNS_MAX) - 3;
         int full = done >= total ? inside : (int) (inside * (double) done / total);
         return " [" + "=".repeat(full) + " ".repeat(inside - full) + "]";
     }

@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 /** Reloads a running node's configuration: applies the changes that need no restart, and reports the others. Thread-safe. */
 final class ConfigReloader {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
-    private static final String UP = "link.up-limit";
-    private static final String DOWN = "link.down-limit";
-    private static final String SOURCE = "bulk.source-limit";
-    private static final String CROSS_SITE = "bulk.cross-site-limit";
+    private static final String UP_LIMIT = "link.up-limit";
+    private static final String DOWN_LIMIT = "link.down-limit";
+    private static final String SOURCE_LIMIT = "bulk.source-limit";
+    private static final String CROSS_SITE_LIMIT = "bulk.cross-site-limit";
     private static final String LOG_LEVEL = "log-level";
     private static final String TOPIC_TOKENS = "admin.topic-tokens-file";
-    private static final String LABELS = "labels.";
-    private static final Set<String> PROXIES = Set.of("link.proxy", "origin.proxy");
-    private static final Set<String> CERTIFICATES =
+    private static final String LABEL_PREFIX = "labels.";
+    private static final Set<String> PROXY_KEYS = Set.of("link.proxy", "origin.proxy");
+    private static final Set<String> CERTIFICATE_KEYS =
             Set.of("security.certificate", "security.key", "security.trusted", "security.tls-library");
 
     private final OverlayNode node;
@@ -61,10 +61,10 @@ final class ConfigReloader {
         this.node = node;
         this.group = group;
         this.process = process;
-        this.current = values(settings);
+        this.current = flatten(settings);
     }
 
-    private static SortedMap<String, ConfigValue> values(OverlaySettings settings) {
+    private static SortedMap<String, ConfigValue> flatten(OverlaySettings settings) {
         SortedMap<String, ConfigValue> values = new TreeMap<>();
         // Skip the join settings: the join token is a secret, and is irrelevant once the node runs.
         settings.config()
@@ -86,19 +86,19 @@ final class ConfigReloader {
         List<TopicToken> tokens;
         Optional<CertificateWatch> certificates;
         try {
-            reloaded = process.settings();
+            reloaded = process.readSettings();
             ServerSettings.validate(reloaded);
             tokens = ServerSettings.from(reloaded).admin().topicTokens();
             Config config = reloaded.config();
             parsed = NodeSettings.of(config);
-            certificates = parsed.security().credentials().isPresent() ? node.certificates() : Optional.empty();
+            certificates = parsed.security().credentials().isPresent() ? node.certificateWatch() : Optional.empty();
             // Must be the last step that can fail, because it takes effect immediately.
             certificates.ifPresent(
-                    watch -> watch.use(Section.at(config, "banyan").section("security")));
+                    watch -> watch.load(Section.at(config, "banyan").section("security")));
         } catch (ConfigException e) {
             throw new OverlayException("invalid configuration, nothing was changed: " + e.getMessage(), e);
         }
-        SortedMap<String, ConfigValue> next = values(reloaded);
+        SortedMap<String, ConfigValue> next = flatten(reloaded);
         Set<String> reloadable = new TreeSet<>();
         Set<String> needRestart = new TreeSet<>();
         Stream.concat(current.keySet().stream(), next.keySet().stream())
@@ -126,49 +126,52 @@ final class ConfigReloader {
 
     private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> next) {
         return keys.stream()
-                .map(key -> new Change("banyan." + key, text(key, current.get(key)), text(key, next.get(key))))
+                .map(key -> new Change(
+                        "banyan." + key, formatValue(key, current.get(key)), formatValue(key, next.get(key))))
                 .toList();
     }
 
     private static boolean isReloadable(String key, boolean encrypted) {
-        return key.equals(UP)
-                || key.equals(DOWN)
-                || key.equals(SOURCE)
-                || key.equals(CROSS_SITE)
+        return key.equals(UP_LIMIT)
+                || key.equals(DOWN_LIMIT)
+                || key.equals(SOURCE_LIMIT)
+                || key.equals(CROSS_SITE_LIMIT)
                 || key.equals(LOG_LEVEL)
                 || key.equals(TOPIC_TOKENS)
-                || key.startsWith(LABELS)
-                || (encrypted && CERTIFICATES.contains(key));
+                || key.startsWith(LABEL_PREFIX)
+                || (encrypted && CERTIFICATE_KEYS.contains(key));
     }
 
     /** Applies only the changed settings, so that other limits keep the values that 'banyan limits' has set. */
     private void apply(Set<String> changed, NodeSettings settings) {
-        if (changed.contains(UP) || changed.contains(DOWN) || changed.contains(SOURCE)) {
+        if (changed.contains(UP_LIMIT) || changed.contains(DOWN_LIMIT) || changed.contains(SOURCE_LIMIT)) {
             node.changeLimits(before -> new NodeLimits(
-                    changed.contains(UP) ? settings.link().upLimitBitsPerSecond() : before.upBitsPerSecond(),
-                    changed.contains(DOWN) ? settings.link().downLimitBitsPerSecond() : before.downBitsPerSecond(),
-                    changed.contains(SOURCE)
+                    changed.contains(UP_LIMIT) ? settings.link().upLimitBitsPerSecond() : before.upBitsPerSecond(),
+                    changed.contains(DOWN_LIMIT)
+                            ? settings.link().downLimitBitsPerSecond()
+                            : before.downBitsPerSecond(),
+                    changed.contains(SOURCE_LIMIT)
                             ? settings.bulk().sourceLimitBitsPerSecond()
                             : before.sourceBitsPerSecond()));
         }
-        if (changed.stream().anyMatch(key -> key.startsWith(LABELS))) {
+        if (changed.stream().anyMatch(key -> key.startsWith(LABEL_PREFIX))) {
             group.relabel(settings.group().labels());
         }
-        if (changed.contains(CROSS_SITE)) {
+        if (changed.contains(CROSS_SITE_LIMIT)) {
             node.crossSiteLimit(settings.bulk().crossSiteLimitBitsPerSecond());
         }
         if (changed.contains(LOG_LEVEL)) {
-            process.logLevel(settings.logLevel());
+            process.setLogLevel(settings.logLevel());
         }
     }
 
     /** Formats a value for the report, and masks any credentials in the URL of a proxy. */
-    static @Nullable String text(String key, @Nullable ConfigValue value) {
-        String text = text(value);
-        return text != null && PROXIES.contains(key) ? text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@") : text;
+    static @Nullable String formatValue(String key, @Nullable ConfigValue value) {
+        String text = formatValue(value);
+        return text != null && PROXY_KEYS.contains(key) ? text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@") : text;
     }
 
-    private static @Nullable String text(@Nullable ConfigValue value) {
+    private static @Nullable String formatValue(@Nullable ConfigValue value) {
         return value == null
                 ? null
                 : value.valueType() == ConfigValueType.STRING

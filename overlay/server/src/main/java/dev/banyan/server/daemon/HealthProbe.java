@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Collects the facts from which {@link Readiness} decides a node's health. Thread-safe. */
 final class HealthProbe {
-    private static final int WATCH_SECONDS = 2;
+    private static final int POLL_SECONDS = 2;
 
     private final OverlayNode node;
     private final GroupMember group;
@@ -28,7 +28,7 @@ final class HealthProbe {
     }
 
     /** Polls a core node's membership until the node stops, so that {@link Readiness} notices whenever it joins or rejoins. Call once. */
-    void watch() {
+    void pollUntilStopped() {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
         }
@@ -40,18 +40,18 @@ final class HealthProbe {
                     var unused = check();
                 }
             }
-            CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watch);
+            CompletableFuture.delayedExecutor(POLL_SECONDS, TimeUnit.SECONDS).execute(this::pollUntilStopped);
         });
     }
 
     CompletionStage<Health> check() {
         // Read the membership first, so that the other facts cannot predate the node's admission.
         return node.cluster()
-                .thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
-                    List<String> listed = group.lifecycle().session().known().stream()
+                .thenCompose(cluster -> group.tree().thenCombine(node.hasClusterResponded(), (tree, responses) -> {
+                    List<String> listed = group.lifecycle().session().knownMembers().stream()
                             .map(NodeId::name)
                             .toList();
-                    return readiness.judge(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
+                    return readiness.evaluate(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
                 }));
     }
 }

@@ -22,14 +22,14 @@ final class JournalEntries {
     /** Converts both lists, and merges them by time. The events keep their order, even if the clock has been set back. */
     static List<JournalEntry> of(List<OverlayEvent> events, List<RolloutTakeover> takeovers) {
         List<JournalEntry> entries = new ArrayList<>();
-        Deque<RolloutTakeover> later = new ArrayDeque<>(takeovers);
+        Deque<RolloutTakeover> remaining = new ArrayDeque<>(takeovers);
         for (OverlayEvent event : events) {
-            while (!later.isEmpty() && later.getFirst().at().isBefore(event.at())) {
-                takeover(later.removeFirst()).ifPresent(entries::add);
+            while (!remaining.isEmpty() && remaining.getFirst().at().isBefore(event.at())) {
+                takeover(remaining.removeFirst()).ifPresent(entries::add);
             }
             of(event).ifPresent(entries::add);
         }
-        later.forEach(takeover -> takeover(takeover).ifPresent(entries::add));
+        remaining.forEach(takeover -> takeover(takeover).ifPresent(entries::add));
         return entries;
     }
 
@@ -70,9 +70,9 @@ final class JournalEntries {
         } else if (event instanceof OverlayEvent.TreeImpaired e) {
             return entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
         } else if (event instanceof OverlayEvent.ReceiverDemoted e) {
-            return stall(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            return stallEntry(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
         } else if (event instanceof OverlayEvent.ReceiverBlocks e) {
-            return stall(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            return stallEntry(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
         } else if (event instanceof OverlayEvent.SubscriberCut e) {
             return entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
         } else if (event instanceof OverlayEvent.DemotedHere e) {
@@ -111,14 +111,14 @@ final class JournalEntries {
                         .map(o -> new JournalEntry.TurnedDown(
                                 o.member(),
                                 o.verdict(),
-                                PlacementText.against(o.verdict()),
+                                PlacementText.rejectionReason(o.verdict()),
                                 JsonNumbers.millis(o.rtt()),
                                 JsonNumbers.millis(o.delayToRoot()),
                                 JsonNumbers.millis(o.cost())))
                         .toList());
     }
 
-    private static Optional<JournalEntry> stall(
+    private static Optional<JournalEntry> stallEntry(
             Instant at, String kind, String receiver, String topic, String publisher, Duration stalled) {
         return entry(
                 at,
@@ -126,7 +126,7 @@ final class JournalEntries {
                 null,
                 receiver,
                 null,
-                "topic " + topic + " of " + publisher + " stalled for " + Durations.rounded(stalled));
+                "topic " + topic + " of " + publisher + " stalled for " + Durations.formatRounded(stalled));
     }
 
     private static Optional<JournalEntry> entry(

@@ -60,7 +60,7 @@ final class NodeAdmin implements AdminBackend {
         this.transfers = new NodeTransfers(node, group);
         this.topics = new NodeTopics(node.settings(), group);
         this.health = new HealthProbe(node, group);
-        health.watch();
+        health.pollUntilStopped();
     }
 
     @Override
@@ -74,8 +74,8 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public Optional<CompletionStage<WhyReport>> why(String member) {
-        return group.why(member)
+    public Optional<CompletionStage<WhyReport>> explainParent(String member) {
+        return group.askLastChange(member)
                 .map(change -> change.thenApply(last ->
                         WhyReport.of(member, last.flatMap(JournalEntries::of).orElse(null), group.sites())));
     }
@@ -147,7 +147,7 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public StateTable<byte[]> state(String table) {
+    public StateTable<byte[]> stateTable(String table) {
         return group.state(table, TopicCodec.bytes());
     }
 
@@ -157,7 +157,7 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<?> left() {
+    public CompletionStage<?> whenLeft() {
         return group.lifecycle().stopped();
     }
 
@@ -214,8 +214,8 @@ final class NodeAdmin implements AdminBackend {
         startThread("leave", node::close);
     }
 
-    private void startThread(String what, Runnable task) {
-        Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
+    private void startThread(String purpose, Runnable task) {
+        Thread thread = new Thread(task, "banyan-" + node.name() + "-" + purpose);
         thread.setDaemon(true);
         thread.start();
     }

@@ -25,7 +25,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
     private static final int ENTRIES_MAX = 1000;
 
     @Override
-    public CompletionStage<StorageReport> own() {
+    public CompletionStage<StorageReport> localUsage() {
         return CompletableFuture.supplyAsync(
                 () -> new StorageReport(
                         new TreeMap<>(Map.of(node.name(), node.storage().usage().abbreviated(ENTRIES_MAX))), List.of()),
@@ -33,7 +33,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
     }
 
     @Override
-    public CompletionStage<StorageReport> ofMembers(Optional<Selector> selector) {
+    public CompletionStage<StorageReport> memberUsage(Optional<Selector> selector) {
         return group.storageSurvey()
                 .ask(selector)
                 .thenApply(answers -> new StorageReport(
@@ -57,7 +57,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
         return group.fetches()
                 .preloads()
                 .identify(files)
-                .thenCompose(found -> group.pins()
+                .thenCompose(found -> group.pinSurvey()
                         .pin(
                                 new Pins.Pin(pin.name(), found.skipped() > 0 ? "" : pin.version(), found.lengths()),
                                 found.skipped() > 0,
@@ -68,7 +68,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
 
     @Override
     public CompletionStage<PinReport.Removed> unpin(String name, List<String> to) {
-        return group.pins()
+        return group.pinSurvey()
                 .unpin(name, to)
                 .thenApply(answers -> new PinReport.Removed(
                         answers.byMember().entrySet().stream()
@@ -81,7 +81,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
 
     @Override
     public CompletionStage<PinReport.Listed> pins(String prefix) {
-        return group.pins()
+        return group.pinSurvey()
                 .list(prefix, List.of())
                 .thenApply(answers -> new PinReport.Listed(answers.byMember(), answers.without(), answers.silent()));
     }

@@ -9,8 +9,8 @@ public interface NodeProcess {
      *
      * @throws com.typesafe.config.ConfigException if they cannot be read
      */
-    OverlaySettings settings();
+    OverlaySettings readSettings();
 
     /** Sets the log level to a value of {@code banyan.log-level}. */
-    void logLevel(String level);
+    void setLogLevel(String level);
 }

@@ -121,7 +121,7 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
     }
 
     @Override
-    public CompletionStage<List<Receipt>> claim(
+    public CompletionStage<List<Receipt>> claimKey(
             String topic, String key, int count, Duration timeout, Future<?> ended) {
         return group.durableTopics().claim(topic, key, count, timeout, ended);
     }
@@ -133,7 +133,7 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
 
     @Override
     public CompletionStage<Void> savePosition(String name) {
-        return group.durableTopics().save(name);
+        return group.durableTopics().savePosition(name);
     }
 
     @Override

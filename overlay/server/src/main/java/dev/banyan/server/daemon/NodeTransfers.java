@@ -101,7 +101,7 @@ final class NodeTransfers implements TransferBackend {
     }
 
     @Override
-    public Optional<TransferMembers> members(String id) {
+    public Optional<TransferMembers> recipientProgress(String id) {
         TransferId transfer = TransferId.parse(id);
         return group.history()
                 .transfer(transfer)
@@ -116,12 +116,12 @@ final class NodeTransfers implements TransferBackend {
                                                 r.detail(),
                                                 r.hook().map(HookLine::of).orElse(null)))
                                         .toList()
-                                : List.of(self(status)),
-                        CrossSite.ifSeveral(group.sites()),
+                                : List.of(ownProgress(status)),
+                        CrossSite.unmeasuredOrNull(group.sites()),
                         null));
     }
 
-    private TransferMembers.Member self(TransferStatus status) {
+    private TransferMembers.Member ownProgress(TransferStatus status) {
         String state = status.outcome()
                 .map(outcome -> outcome == TransferStatus.Outcome.COMPLETE ? "VERIFIED" : outcome.name())
                 .orElse("RECEIVING");
@@ -135,7 +135,7 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        return sent.remember(
+        return sent.register(
                 group.sender().sendWithWarnings(file, name, options),
                 file.toString(),
                 name.orElse(String.valueOf(file.getFileName())),
@@ -144,7 +144,7 @@ final class NodeTransfers implements TransferBackend {
 
     /** Registers the transfer of an upload, which has just started. */
     SendReport track(Transfer transfer, String name, SendOptions options) {
-        return sent.remember(transfer, "the upload of " + name, name, options);
+        return sent.register(transfer, "the upload of " + name, name, options);
     }
 
     @Override
@@ -162,7 +162,7 @@ final class NodeTransfers implements TransferBackend {
                                                 content,
                                                 options,
                                                 started ->
-                                                        sent.remember(started, "uploaded content", fileName, options)),
+                                                        sent.register(started, "uploaded content", fileName, options)),
                                         ListenerThreads.POOL)
                                 .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
     }
@@ -175,19 +175,19 @@ final class NodeTransfers implements TransferBackend {
     @Override
     public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
         return group.rollback(directory, version, options)
-                .thenApply(transfer -> sent.remember(transfer, "a rollback of " + directory, directory, options));
+                .thenApply(transfer -> sent.register(transfer, "a rollback of " + directory, directory, options));
     }
 
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
-        return group.downloads().fetch(uri, options, output).exceptionallyCompose(failure -> {
-            boolean isOriginUnreachable = OriginException.in(failure)
+        return group.fetchRequests().fetch(uri, options, output).exceptionallyCompose(failure -> {
+            boolean isOriginUnreachable = OriginException.findIn(failure)
                     .filter(origin -> origin.isOutage() && origin.status() == 0)
                     .isPresent();
             // Fall back to the group's caches. This is safe: onlyFromGroup offers the same, and the digest rules out
             // stale content.
             return isOriginUnreachable && options.digest().isPresent()
-                    ? group.downloads()
+                    ? group.fetchRequests()
                             .fetch(uri, options.withoutOrigin(), output)
                             .exceptionallyCompose(missing -> CompletableFuture.failedStage(failure))
                     : CompletableFuture.failedStage(failure);
@@ -203,7 +203,7 @@ final class NodeTransfers implements TransferBackend {
                             .transfer(TransferId.parse(transfer.id()))
                             .map(TransferStatus::fileName)
                             .orElse(String.valueOf(uri.getHost()));
-                    return sent.remember(transfer, name + " from " + uri.getHost(), name, to);
+                    return sent.register(transfer, name + " from " + uri.getHost(), name, to);
                 });
     }
 
@@ -228,17 +228,17 @@ final class NodeTransfers implements TransferBackend {
     }
 
     @Override
-    public Optional<SendReport> sent(String id) {
+    public Optional<SendReport> sendReport(String id) {
         return sent.report(id);
     }
 
     @Override
-    public CompletionStage<?> ended(String id, Duration wait) {
-        return sent.ended(id, wait);
+    public CompletionStage<?> whenEnded(String id, Duration wait) {
+        return sent.awaitEnd(id, wait);
     }
 
     @Override
-    public Optional<SendReport> limit(String id, long bitsPerSecond) {
+    public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
         return sent.limit(id, bitsPerSecond);
     }
 

@@ -41,7 +41,7 @@ record NodeUploads(
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("banyan-upload-expiry", true));
         var unused = timer.scheduleWithFixedDelay(
-                store::expire, EXPIRY_INTERVAL.toSeconds(), EXPIRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+                store::removeExpired, EXPIRY_INTERVAL.toSeconds(), EXPIRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         var unusedEnd = node.ended().whenComplete((done, failure) -> {
             timer.shutdown();
             store.close();

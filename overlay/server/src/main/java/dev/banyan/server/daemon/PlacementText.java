@@ -43,7 +43,7 @@ final class PlacementText {
         };
     }
 
-    static String against(String verdict) {
+    static String rejectionReason(String verdict) {
         return switch (verdict) {
             case "FORMER" -> "previous parent";
             case "COSTS_MORE" -> "higher cost";

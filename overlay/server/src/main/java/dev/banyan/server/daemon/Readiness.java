@@ -21,7 +21,7 @@ final class Readiness {
      * What a node knows at one moment.
      *
      * @param listed the names of the group's core nodes according to the cluster, oldest first
-     * @param hasResponses see {@link dev.banyan.overlay.node.OverlayNode#hasResponses}
+     * @param hasResponses see {@link dev.banyan.overlay.node.OverlayNode#hasClusterResponded}
      */
     record Facts(ClusterView cluster, TreeSnapshot tree, List<String> listed, boolean hasResponses) {}
 
@@ -37,7 +37,7 @@ final class Readiness {
         return arrived;
     }
 
-    synchronized Health judge(long nowNanos, Facts facts) {
+    synchronized Health evaluate(long nowNanos, Facts facts) {
         List<String> problems = new ArrayList<>();
         TreeSnapshot tree = facts.tree();
         if (facts.cluster().state() != ClusterView.State.MEMBER) {
@@ -56,7 +56,7 @@ final class Readiness {
             if (!facts.hasResponses()) {
                 problems.add("not yet reached by every core node");
             }
-            if (tree.attached() && tree.parent().isEmpty() && isSeparate(facts, nowNanos - since)) {
+            if (tree.attached() && tree.parent().isEmpty() && mayBeInSeparateTree(facts, nowNanos - since)) {
                 problems.add("not yet in one tree with the other core nodes");
             }
             arrived = problems.isEmpty() && tree.attached();
@@ -68,7 +68,7 @@ final class Readiness {
     }
 
     /** Whether the tree of this node, which is a root, lacks or may lack the group's oldest core node. */
-    private static boolean isSeparate(Facts facts, long memberForNanos) {
+    private static boolean mayBeInSeparateTree(Facts facts, long memberForNanos) {
         List<String> live = facts.cluster().members().stream()
                 .filter(member ->
                         member.reachable() && List.of("Up", "WeaklyUp").contains(member.status()))

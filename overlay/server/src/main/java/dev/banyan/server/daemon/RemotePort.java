@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
-    private static final Duration BIND_RETRY = Duration.ofSeconds(1);
-    private static final Duration CERTIFICATE_CHECK = Duration.ofSeconds(5);
+    private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(5);
 
     private final AdminSettings admin;
     private final NodeAdmin backend;
@@ -72,7 +72,10 @@ final class RemotePort {
                 tls,
                 new Authenticator(
                         directory,
-                        new IssuerKeys(node.origins()::origin, node.origins().blocking(), InstantSource.system()),
+                        new IssuerKeys(
+                                node.fetchResources()::origin,
+                                node.fetchResources().clientPool(),
+                                InstantSource.system()),
                         InstantSource.system()),
                 new AuditLog(directory),
                 NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax()), settings.addresses()),
@@ -80,7 +83,7 @@ final class RemotePort {
     }
 
     /** Checks, before the node joins its cluster, that certificates are configured and that the port is free. */
-    static void check(RemoteSettings settings, OverlaySettings all) {
+    static void checkPreconditions(RemoteSettings settings, OverlaySettings all) {
         settings.requireCertificates(Section.at(all.config(), "banyan"));
         AdminServer.requireFreeRemotePort(settings);
     }
@@ -93,7 +96,7 @@ final class RemotePort {
     static RemotePort open(RemoteSettings settings, AdminSettings admin, OverlayNode node, NodeAdmin backend) {
         try {
             RemotePort port = new RemotePort(settings, admin, node, backend);
-            node.followControl(port::serve);
+            node.followActorSystem(port::serve);
             return port;
         } catch (IOException e) {
             throw new OverlayException("the remote port cannot start: " + e.getMessage(), e);
@@ -117,30 +120,30 @@ final class RemotePort {
             if (!hasServed) {
                 throw why;
             }
-            warn(why.getMessage() + "; retrying");
-            CompletableFuture.delayedExecutor(BIND_RETRY.toMillis(), TimeUnit.MILLISECONDS)
+            warnIfDue(why.getMessage() + "; retrying");
+            CompletableFuture.delayedExecutor(BIND_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> serve(system));
             return;
         }
         hasServed = true;
         system.scheduler()
                 .scheduleWithFixedDelay(
-                        CERTIFICATE_CHECK,
-                        CERTIFICATE_CHECK,
-                        this::refreshCertificates,
+                        RELOAD_INTERVAL,
+                        RELOAD_INTERVAL,
+                        this::reloadOrWarn,
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
 
-    private void refreshCertificates() {
+    private void reloadOrWarn() {
         try {
-            reload();
+            reloadCertificates();
         } catch (OverlayException e) {
-            warn(String.valueOf(e.getMessage()));
+            warnIfDue(String.valueOf(e.getMessage()));
         }
     }
 
     /** Loads certificates that have changed, or throws an {@link OverlayException}. Blocks. */
-    void reload() {
+    void reloadCertificates() {
         try {
             gateway.tls().refresh();
         } catch (IOException e) {
@@ -148,8 +151,8 @@ final class RemotePort {
         }
     }
 
-    private synchronized void warn(String message) {
-        if (warnings.takeDue(System.nanoTime())) {
+    private synchronized void warnIfDue(String message) {
+        if (warnings.shouldLog(System.nanoTime())) {
             LOG.warn("{}", message);
         }
     }

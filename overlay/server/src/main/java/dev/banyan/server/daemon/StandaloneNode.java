@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandaloneNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
-    private static final Duration ADMIN_RETRY = Duration.ofSeconds(1);
+    private static final Duration ADMIN_RETRY_DELAY = Duration.ofSeconds(1);
 
     /** Guarded by this object. */
     private final WarningBackoff adminWarnings = new WarningBackoff();
@@ -89,17 +89,17 @@ public final class StandaloneNode implements AutoCloseable {
                 group.deploymentService().startImages(server.mirror().port()),
                 node.settings().stateDirectory().orElseThrow(),
                 node.storage().budget(),
-                group.unreachable()::names);
+                group.unreachableMembers()::names);
         this.backend = new NodeAdmin(node, group, images, () -> {
             ReloadReport report = reloader.reload();
-            startIssuer(
+            startIssuerIfAbsent(
                     () -> IssuerService.open(node.settings().stateDirectory()),
                     ServerSettings.from(settings).issuer(),
                     adminSettings.requestTimeout());
             reloadRecords();
             RemotePort port = remote;
             if (port != null) {
-                port.reload();
+                port.reloadCertificates();
             }
             return report;
         });
@@ -122,7 +122,7 @@ public final class StandaloneNode implements AutoCloseable {
         // Checked first: a node that joins its cluster and then fails to start would count as a failed member.
         AdminServer.requireFreePort(server.admin());
         if (server.remote().isPresent()) {
-            RemotePort.check(server.remote().get(), settings);
+            RemotePort.checkPreconditions(server.remote().get(), settings);
         }
         TracingSettings tracing =
                 TracingSettings.from(Section.at(settings.config(), "banyan").section("tracing"), System.getenv());
@@ -139,20 +139,21 @@ public final class StandaloneNode implements AutoCloseable {
             }
             standalone.mirror = MirrorServer.start(
                     server.mirror(),
-                    standalone.group::downloads,
-                    node.origins(),
+                    standalone.group::fetchRequests,
+                    node.fetchResources(),
                     standalone.group.deploymentService().memberImages());
-            standalone.hosts.start(server.mirror(), node.origins().settings().caFile());
-            standalone.startIssuer(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
+            standalone.hosts.start(
+                    server.mirror(), node.fetchResources().settings().caFile());
+            standalone.startIssuerIfAbsent(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());
             if (server.remote().isPresent()) {
                 standalone.remote = RemotePort.open(server.remote().get(), server.admin(), node, standalone.backend);
             }
-            node.followControl(standalone::serveAdmin);
-            standalone.group.history().onReceived(StandaloneNode::logFile);
-            standalone.group.history().onTransferEnd(StandaloneNode::logEnd);
-            standalone.group.eventLog().onEvent(StandaloneNode::logEvent);
+            node.followActorSystem(standalone::serveAdmin);
+            standalone.group.history().onReceived(StandaloneNode::logReceived);
+            standalone.group.history().onTransferEnd(StandaloneNode::logIncomplete);
+            standalone.group.eventLog().onEvent(StandaloneNode::logTreeChange);
             return standalone;
         } catch (RuntimeException e) {
             node.crash();
@@ -161,7 +162,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Starts the certificate issuer if this node has one. Also called after a reload, so that a running node can become the issuer. */
-    private synchronized void startIssuer(
+    private synchronized void startIssuerIfAbsent(
             Supplier<Optional<IssuerService>> open, IssuerSettings settings, Duration timeout) {
         if (issuer.isEmpty()) {
             Optional<IssuerService> opened = open.get();
@@ -185,12 +186,12 @@ public final class StandaloneNode implements AutoCloseable {
     public static StandaloneNode start(OverlaySettings settings) {
         return start(settings, new NodeProcess() {
             @Override
-            public OverlaySettings settings() {
+            public OverlaySettings readSettings() {
                 return settings;
             }
 
             @Override
-            public void logLevel(String level) {}
+            public void setLogLevel(String level) {}
         });
     }
 
@@ -207,13 +208,14 @@ public final class StandaloneNode implements AutoCloseable {
                     .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             // Write the address file only once: the address never changes, and a full disk must not prevent rebinding.
             if (first) {
-                files.address(server.address());
+                files.writeAddress(server.address());
             }
             admin = server;
         } catch (ExecutionException e) {
-            adminFailed(system, first, e.getCause() instanceof OverlayException known ? known : failure(e.getCause()));
+            retryAdminOrThrow(
+                    system, first, e.getCause() instanceof OverlayException known ? known : failure(e.getCause()));
         } catch (TimeoutException e) {
-            adminFailed(system, first, failure(e));
+            retryAdminOrThrow(system, first, failure(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -228,23 +230,23 @@ public final class StandaloneNode implements AutoCloseable {
         return running == null ? adminSettings.port() : running.address().getPort();
     }
 
-    private void adminFailed(ActorSystem<?> system, boolean first, OverlayException why) {
+    private void retryAdminOrThrow(ActorSystem<?> system, boolean first, OverlayException why) {
         if (first) {
             throw why;
         }
-        if (adminWarnings.takeDue(System.nanoTime())) {
-            LOG.warn("{}; retrying every {}", why.getMessage(), Durations.text(ADMIN_RETRY));
+        if (adminWarnings.shouldLog(System.nanoTime())) {
+            LOG.warn("{}; retrying every {}", why.getMessage(), Durations.format(ADMIN_RETRY_DELAY));
         }
-        CompletableFuture.delayedExecutor(ADMIN_RETRY.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(ADMIN_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> serveAdmin(system));
     }
 
-    private static void logFile(ReceivedFile file) {
+    private static void logReceived(ReceivedFile file) {
         LOG.info("received {} ({} bytes) from {}", file.path(), file.bytes(), file.source());
     }
 
     /** Logs incoming transfers that did not complete. {@link SubmittedTransfers} logs outgoing ones. */
-    private static void logEnd(TransferStatus transfer) {
+    private static void logIncomplete(TransferStatus transfer) {
         TransferStatus.Outcome outcome = transfer.outcome().orElseThrow();
         if (transfer.receivers().isEmpty() && outcome != TransferStatus.Outcome.COMPLETE) {
             LOG.info(
@@ -259,7 +261,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Logs changes of this node's parent and children. */
-    private static void logEvent(OverlayEvent event) {
+    private static void logTreeChange(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged e) {
             LOG.info(
                     "parent {} -> {} ({})",
@@ -278,7 +280,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Returns why the node fails its health check, with the details that the public check omits; empty if it passes. Blocks. */
-    public Optional<String> obstacle() {
+    public Optional<String> healthProblem() {
         try {
             return backend.health()
                     .thenCombine(
@@ -333,7 +335,7 @@ public final class StandaloneNode implements AutoCloseable {
 
     /** Tells the group that this node may return soon, so that transfers still count it as a recipient. Call before {@link #close}. */
     public void announceStop() {
-        group.unreachable().announceStop();
+        group.unreachableMembers().announceStop();
     }
 
     /**

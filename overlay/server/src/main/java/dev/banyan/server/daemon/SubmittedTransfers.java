@@ -40,20 +40,20 @@ import org.slf4j.LoggerFactory;
  */
 final class SubmittedTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(SubmittedTransfers.class);
-    private static final int UNFINISHED_MAX = 20;
+    private static final int LISTED_UNFINISHED_MAX = 20;
     /** Smaller transfers do not give a useful rate. */
     private static final long RATE_SAMPLE_BYTES_MIN = 1 << 20;
 
-    private static final int BYTE_BITS = 8;
+    private static final int BITS_PER_BYTE = 8;
 
     private final String nodeName;
     private final GroupMember group;
     private final int retainedMax;
     /** Oldest first. Finished transfers are evicted beyond the limit. */
-    private final Map<String, Submission> sent = new LinkedHashMap<>();
+    private final Map<String, Submission> submissions = new LinkedHashMap<>();
 
     /** The send rate of the last sufficiently large transfer, for the estimates of dry runs; 0 if there was none. */
-    private volatile double lastRate;
+    private volatile double lastBytesPerSecond;
 
     /** @param completion cached, because each call of toCompletableFuture() would add a callback to the transfer's stage */
     private record Submission(
@@ -69,11 +69,11 @@ final class SubmittedTransfers {
     /**
      * Registers a transfer that has just started.
      *
-     * @param what describes the content, for the log
+     * @param description describes the content, for the log
      */
-    SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
+    SendReport register(Transfer transfer, String description, String fileName, SendOptions options) {
         Submission entry = new Submission(transfer, transfer.completion().toCompletableFuture(), fileName, options);
-        LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", what, transfer.id());
+        LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", description, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
                 logEnd(entry, result);
@@ -81,10 +81,10 @@ final class SubmittedTransfers {
                 LOG.warn("{}: {}", transfer.id(), String.valueOf(failure.getMessage()));
             }
         });
-        synchronized (sent) {
-            sent.put(transfer.id(), entry);
-            Iterator<Submission> oldest = sent.values().iterator();
-            while (sent.size() > retainedMax && oldest.hasNext()) {
+        synchronized (submissions) {
+            submissions.put(transfer.id(), entry);
+            Iterator<Submission> oldest = submissions.values().iterator();
+            while (submissions.size() > retainedMax && oldest.hasNext()) {
                 if (oldest.next().completion().isDone()) {
                     oldest.remove();
                 }
@@ -100,7 +100,7 @@ final class SubmittedTransfers {
         long compressedAway = entry.transfer().savings().compressionBytes() / Math.max(1, result.verified());
         long sentBytes = Math.min(result.fileBytes(), result.bytesSent()) - compressedAway;
         if (sentBytes >= RATE_SAMPLE_BYTES_MIN) {
-            lastRate = sentBytes / (result.elapsed().toNanos() / 1e9);
+            lastBytesPerSecond = sentBytes / (result.elapsed().toNanos() / 1e9);
         }
         String early = group.history()
                 .transfer(TransferId.parse(result.id()))
@@ -125,7 +125,7 @@ final class SubmittedTransfers {
     }
 
     /** Completes when the transfer has ended or {@code wait} has passed; at once if the transfer is not registered. */
-    CompletionStage<?> ended(String id, Duration wait) {
+    CompletionStage<?> awaitEnd(String id, Duration wait) {
         Optional<Submission> entry = find(id);
         if (entry.isEmpty() || wait.isZero()) {
             return CompletableFuture.completedStage(id);
@@ -138,8 +138,8 @@ final class SubmittedTransfers {
     }
 
     private Optional<Submission> find(String id) {
-        synchronized (sent) {
-            return Optional.ofNullable(sent.get(id));
+        synchronized (submissions) {
+            return Optional.ofNullable(submissions.get(id));
         }
     }
 
@@ -226,8 +226,8 @@ final class SubmittedTransfers {
         TransferProgress p = transfer.progressNow();
         if (done) {
             try {
-                missing = missing(completion.join());
-                failures = failures(completion.join());
+                missing = missingMembers(completion.join());
+                failures = failedHooks(completion.join());
                 dryRun = entry.options().rehearsal() ? dryRun(completion.join(), entry.options()) : null;
             } catch (CompletionException e) {
                 error = String.valueOf(
@@ -248,7 +248,7 @@ final class SubmittedTransfers {
                 error,
                 done
                         ? List.of()
-                        : transfer.unfinished(UNFINISHED_MAX).stream()
+                        : transfer.unfinished(LISTED_UNFINISHED_MAX).stream()
                                 .map(m -> new SendReport.Unfinished(m.member(), m.verifiedBytes()))
                                 .toList(),
                 missing,
@@ -268,7 +268,7 @@ final class SubmittedTransfers {
 
     private @Nullable CrossSite crossSite(SendReport.@Nullable DryRun dryRun) {
         Map<String, String> sites = group.sites();
-        CrossSite unmeasured = CrossSite.ifSeveral(sites);
+        CrossSite unmeasured = CrossSite.unmeasuredOrNull(sites);
         if (unmeasured == null || dryRun == null) {
             return unmeasured;
         }
@@ -281,35 +281,35 @@ final class SubmittedTransfers {
 
     private SendReport.DryRun dryRun(TransferResult result, SendOptions options) {
         List<SendReport.Shortfall> lacking = new ArrayList<>();
-        List<String> older = new ArrayList<>();
+        List<String> withoutEstimate = new ArrayList<>();
         for (MemberResult member : result.members()) {
             if (member.lackingBytes().isPresent()) {
                 lacking.add(new SendReport.Shortfall(
                         member.member(), member.lackingBytes().getAsLong()));
             } else if (member.outcome() == MemberResult.Outcome.VERIFIED) {
-                older.add(member.member());
+                withoutEstimate.add(member.member());
             }
         }
         long largest =
                 lacking.stream().mapToLong(SendReport.Shortfall::bytes).max().orElse(0);
-        return new SendReport.DryRun(estimateSeconds(largest, options.limitBitsPerSecond()), lacking, older);
+        return new SendReport.DryRun(estimateSeconds(largest, options.limitBitsPerSecond()), lacking, withoutEstimate);
     }
 
     /** Estimates the duration; null if no rate is known. Recipients receive concurrently, so their number does not matter. */
     private @Nullable Double estimateSeconds(long bytes, long limitBitsPerSecond) {
-        double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BYTE_BITS;
-        double rate = Math.min(limit, lastRate == 0 ? Double.MAX_VALUE : lastRate);
+        double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BITS_PER_BYTE;
+        double rate = Math.min(limit, lastBytesPerSecond == 0 ? Double.MAX_VALUE : lastBytesPerSecond);
         return bytes == 0 ? Double.valueOf(0) : rate == Double.MAX_VALUE ? null : Double.valueOf(bytes / rate);
     }
 
-    private static List<SendReport.HookFailure> failures(TransferResult result) {
+    private static List<SendReport.HookFailure> failedHooks(TransferResult result) {
         return result.hookFailures().stream()
                 .map(m -> new SendReport.HookFailure(
                         m.member(), HookLine.of(m.hook().orElseThrow())))
                 .toList();
     }
 
-    private static List<SendReport.Missing> missing(TransferResult result) {
+    private static List<SendReport.Missing> missingMembers(TransferResult result) {
         return result.missing().stream()
                 .sorted(Comparator.comparing(MemberResult::member))
                 .map(m -> new SendReport.Missing(m.member(), m.outcome().name(), m.detail()))

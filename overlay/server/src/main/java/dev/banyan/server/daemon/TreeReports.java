@@ -22,7 +22,7 @@ final class TreeReports {
 
     /** Asks all members for their positions in the tree, and builds the report from the responses. */
     static CompletionStage<TreeReport> survey(GroupMember group) {
-        group.unreachable().observeTable();
+        group.unreachableMembers().observeTable();
         return group.survey().thenApply(survey -> report(group, survey));
     }
 
@@ -50,7 +50,7 @@ final class TreeReports {
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
-        List<TreeReport.Lost> gone = group.unreachable().all().stream()
+        List<TreeReport.Lost> gone = group.unreachableMembers().all().stream()
                 .filter(member -> !members.containsKey(member.name()))
                 .filter(member -> !survey.silent().contains(member.name()))
                 .map(member -> new TreeReport.Lost(member.name(), member.since()))
@@ -71,7 +71,7 @@ final class TreeReports {
             String parent = at.parent().get();
             Reachability above = reachability.get(parent);
             if (above != null && !above.needsRelay()) {
-                return own.through(parent);
+                return own.withRelay(parent);
             }
             at = members.get(parent);
         }

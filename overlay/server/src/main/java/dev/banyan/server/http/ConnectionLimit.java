@@ -41,21 +41,21 @@ final class ConnectionLimit {
         listeners.add(listener);
     }
 
-    void opened(Channel connection) {
+    void onOpened(Channel connection) {
         openCount++;
-        idle(connection);
+        markIdle(connection);
         enforce();
     }
 
-    void idle(Channel connection) {
+    void markIdle(Channel connection) {
         idleSinceNanos.put(connection, System.nanoTime());
     }
 
-    void busy(Channel connection) {
+    void markBusy(Channel connection) {
         idleSinceNanos.remove(connection);
     }
 
-    void closed(Channel connection) {
+    void onClosed(Channel connection) {
         openCount--;
         idleSinceNanos.remove(connection);
         enforce();

@@ -70,11 +70,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         HttpDecoderConfig sizes = new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.headerBytesMax())
                 .setMaxHeaderSize(limits.headerBytesMax());
-        channel.pipeline().addLast(new FirstBytes(), new HttpServerCodec(sizes), this);
+        channel.pipeline().addLast(new RawByteObserver(), new HttpServerCodec(sizes), this);
     }
 
     /** Rejects TLS, and starts the request timeout. Precedes the decoder, which reports nothing until a request's header is complete. */
-    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+    private final class RawByteObserver extends ChannelInboundHandlerAdapter {
         private boolean isFirst = true;
 
         @Override
@@ -100,7 +100,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         closeAfter(limits.requestTimeout());
-        connections.opened(channel);
+        connections.onOpened(channel);
     }
 
     @Override
@@ -110,7 +110,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             workers.remove(task);
         }
         bodies.close();
-        connections.closed(channel);
+        connections.onClosed(channel);
     }
 
     @Override
@@ -156,7 +156,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         cancelDeadline();
-        connections.busy(channel);
+        connections.markBusy(channel);
         Runnable next = () -> run(exchange);
         task = next;
         workers.execute(next);
@@ -169,7 +169,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             if (!exchange.rejectIfMalformed()) {
                 handler.handle(exchange);
             }
-            exchange.finish();
+            exchange.finishResponse();
             isComplete = true;
         } catch (IOException e) {
             LOG.debug("aborting the response to {}", channel.remoteAddress(), e);
@@ -201,7 +201,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } else if (channel.isActive()) {
             isIdle = true;
             closeAfter(limits.idleTimeout());
-            connections.idle(channel);
+            connections.markIdle(channel);
         }
     }
 

@@ -48,7 +48,7 @@ public final class HttpExchange implements Exchange {
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     /** After its timeout, a write is aborted only once the server is at a limit. This is the interval between those checks. */
-    private static final Duration FULL_CHECK = Duration.ofSeconds(1);
+    private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
 
@@ -65,11 +65,11 @@ public final class HttpExchange implements Exchange {
     private boolean keepAlive;
     private boolean isCommitted;
     private boolean hasBody;
-    private boolean endsWithConnection;
+    private boolean isCloseDelimited;
     private long remainingBytes;
 
     /** The latest write; at most one is in progress. */
-    private ChannelFuture written;
+    private ChannelFuture lastWrite;
 
     HttpExchange(
             Channel channel,
@@ -78,7 +78,7 @@ public final class HttpExchange implements Exchange {
             Duration writeTimeout,
             BooleanSupplier isServerFull) {
         this.channel = channel;
-        this.written = channel.newSucceededFuture();
+        this.lastWrite = channel.newSucceededFuture();
         this.request = request;
         this.requestBody = requestBody;
         this.writeTimeout = writeTimeout;
@@ -187,7 +187,7 @@ public final class HttpExchange implements Exchange {
         } else if (hasBody && isHttp11()) {
             HttpUtil.setTransferEncodingChunked(response, true);
         } else {
-            endsWithConnection = hasBody;
+            isCloseDelimited = hasBody;
         }
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, "close");
@@ -216,9 +216,9 @@ public final class HttpExchange implements Exchange {
             }
             remainingBytes -= length;
         }
-        awaitTurn();
+        awaitWritable();
         // The socket needs this copy anyway. Making it here lets the handler prepare the next part during the write.
-        written = channel.writeAndFlush(
+        lastWrite = channel.writeAndFlush(
                 new DefaultHttpContent(channel.alloc().ioBuffer(length).writeBytes(bytes, 0, length)));
     }
 
@@ -239,12 +239,12 @@ public final class HttpExchange implements Exchange {
     }
 
     private void send(HttpObject part) throws IOException {
-        awaitTurn();
-        written = channel.writeAndFlush(part);
+        awaitWritable();
+        lastWrite = channel.writeAndFlush(part);
         awaitWritten();
     }
 
-    private void awaitTurn() throws IOException {
+    private void awaitWritable() throws IOException {
         awaitWritten();
         if (!channel.isActive()) {
             throw new IOException("the client has disconnected");
@@ -253,15 +253,15 @@ public final class HttpExchange implements Exchange {
 
     private void awaitWritten() throws IOException {
         Duration wait = writeTimeout;
-        while (!written.awaitUninterruptibly(wait.toMillis())) {
+        while (!lastWrite.awaitUninterruptibly(wait.toMillis())) {
             if (isServerFull.getAsBoolean()) {
                 throw new IOException(
                         "the client has not read for " + writeTimeout.toSeconds() + " s, and others are waiting");
             }
-            wait = FULL_CHECK;
+            wait = FULL_CHECK_INTERVAL;
         }
-        if (!written.isSuccess()) {
-            throw new IOException("the client has disconnected", written.cause());
+        if (!lastWrite.isSuccess()) {
+            throw new IOException("the client has disconnected", lastWrite.cause());
         }
     }
 
@@ -304,7 +304,7 @@ public final class HttpExchange implements Exchange {
      *
      * @throws IOException if the body is shorter than announced
      */
-    void finish() throws IOException {
+    void finishResponse() throws IOException {
         if (!isCommitted) {
             throw new IllegalStateException("the handler sent no response");
         }
@@ -325,7 +325,7 @@ public final class HttpExchange implements Exchange {
             // For a body of known length, the end marker adds no bytes, so the worker has left it to the event loop.
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
-        if (!isComplete && endsWithConnection && channel.isActive()) {
+        if (!isComplete && isCloseDelimited && channel.isActive()) {
             // An orderly close would mark the body as complete; a reset does not.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }

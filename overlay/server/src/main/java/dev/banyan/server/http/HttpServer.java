@@ -27,7 +27,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int SHUTDOWN_SECONDS = 5;
 
     private final HttpLimits limits;
-    private final Semaphore bodyBytes = new Semaphore(RequestBodies.TOTAL_BYTES_MAX);
+    private final Semaphore bodyBudget = new Semaphore(RequestBodies.TOTAL_BYTES_MAX);
     private final EventLoopGroup loop;
     private final Workers workers;
     private final ConnectionLimit connections;
@@ -59,7 +59,8 @@ public final class HttpServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channels.add(channel);
-                        new HttpConnection(channel, limits, connections, workers, handler, new RequestBodies(bodyBytes))
+                        new HttpConnection(
+                                        channel, limits, connections, workers, handler, new RequestBodies(bodyBudget))
                                 .install();
                     }
                 })

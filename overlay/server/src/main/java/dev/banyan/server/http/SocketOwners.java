@@ -20,10 +20,10 @@ final class SocketOwners {
     /** The tables are not snapshots, so a reader can miss a socket while others are closed. */
     private static final int READS_MAX = 3;
 
-    private static final int LOCAL = 1;
-    private static final int REMOTE = 2;
-    private static final int UID = 7;
-    private static final int INODE = 9;
+    private static final int LOCAL_COLUMN = 1;
+    private static final int REMOTE_COLUMN = 2;
+    private static final int UID_COLUMN = 7;
+    private static final int INODE_COLUMN = 9;
     private static final int WORD_DIGITS = 8;
 
     private SocketOwners() {}
@@ -50,10 +50,10 @@ final class SocketOwners {
             return lines.filter(line -> line.contains(port))
                     .map(line -> line.strip().split(" +", -1))
                     // A socket that its process has closed has no inode, and is listed as owned by root.
-                    .filter(fields -> !fields[INODE].equals("0")
-                            && address(fields[LOCAL]).equals(local)
-                            && address(fields[REMOTE]).equals(remote))
-                    .mapToInt(fields -> Integer.parseUnsignedInt(fields[UID]))
+                    .filter(fields -> !fields[INODE_COLUMN].equals("0")
+                            && parseAddress(fields[LOCAL_COLUMN]).equals(local)
+                            && parseAddress(fields[REMOTE_COLUMN]).equals(remote))
+                    .mapToInt(fields -> Integer.parseUnsignedInt(fields[UID_COLUMN]))
                     .findFirst();
         } catch (IOException | UncheckedIOException absent) {
             return OptionalInt.empty();
@@ -61,7 +61,7 @@ final class SocketOwners {
     }
 
     /** Parses {@code ADDRESS:PORT}, where the address consists of 32-bit words in the machine's byte order. */
-    private static InetSocketAddress address(String text) {
+    private static InetSocketAddress parseAddress(String text) {
         int colon = text.indexOf(':');
         ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
         for (int at = 0; at < colon; at += WORD_DIGITS) {

@@ -46,29 +46,30 @@ public final class MirrorServer implements AutoCloseable {
     /**
      * Binds the configured ports, if any, and starts serving.
      *
-     * @param group downloads and shares manifests and blobs
+     * @param downloads downloads and shares manifests and blobs
      * @throws OverlayException if a port cannot be bound
      */
     public static MirrorServer start(
-            MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, MemberImages pushed) {
-        StoredResponses stored = new StoredResponses(group);
+            MirrorSettings settings, Supplier<FetchRequests> downloads, FetchResources origins, MemberImages pushed) {
+        StoredResponses stored = new StoredResponses(downloads);
         origins.useRegistryTls(RegistryCertificates.from(settings));
         ContainerdStore.share(settings, origins);
         MirrorServer mirror = settings.isOn()
                 ? start(
-                        settings.allPorts(),
+                        settings.registryPorts(),
                         RegistryMirror.of(
                                 settings,
-                                group,
+                                downloads,
                                 origins,
                                 stored,
-                                new PushedRegistry(settings, new PendingImages(pushed, group, origins.blocking()))))
+                                new PushedRegistry(
+                                        settings, new PendingImages(pushed, downloads, origins.clientPool()))))
                 : new MirrorServer();
         if (!settings.http().isEmpty()) {
             mirror.listen(
                     "banyan-http-mirror",
                     settings.http().keySet(),
-                    new HttpMirror(settings, group, origins, stored)::handler);
+                    new HttpMirror(settings, downloads, origins, stored)::handler);
         }
         return mirror;
     }

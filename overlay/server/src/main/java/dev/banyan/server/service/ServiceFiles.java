@@ -47,7 +47,7 @@ public final class ServiceFiles {
             boolean isService = Systemd.isRunning() && (uid <= SYSTEM_UID_MAX || name.equals("banyan"));
             return uid != 0
                             && (existing.equals(lastRun) || isService)
-                            && !mapsRoot(existing.equals(lastRun) ? state : existing)
+                            && !squashesRoot(existing.equals(lastRun) ? state : existing)
                     ? Optional.of(name)
                     : Optional.empty();
         } catch (IOException reportedAtTheStart) {
@@ -56,7 +56,7 @@ public final class ServiceFiles {
     }
 
     /** Whether the file system gives root's files to another user, as NFS and shared folders do. */
-    private static boolean mapsRoot(Path directory) throws IOException {
+    private static boolean squashesRoot(Path directory) throws IOException {
         Path probe = Scratch.createFile(directory, ".owner", "");
         try {
             return UnixAttributes.uid(probe) != 0;
@@ -71,7 +71,7 @@ public final class ServiceFiles {
      *
      * @param permissions the permissions to set if root owns the parent directory, as {@code ls -l} shows them
      */
-    public static void share(Path created, String permissions) throws IOException {
+    public static void makeUsableByNode(Path created, String permissions) throws IOException {
         if (UnixAttributes.uid(Objects.requireNonNull(created.toAbsolutePath().getParent())) == 0
                 && UnixAttributes.uid(created) == 0) {
             RootAccess.setPermissions(created, permissions);
@@ -84,7 +84,7 @@ public final class ServiceFiles {
     public static void createParents(Path file) throws IOException {
         RootAccess.refuseForeignLinks(file);
         AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent()))
-                .withSetup(created -> share(created, "rwxr-xr-x"))
+                .withSetup(created -> makeUsableByNode(created, "rwxr-xr-x"))
                 .createDirectories();
     }
 }

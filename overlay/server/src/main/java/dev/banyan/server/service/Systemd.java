@@ -28,7 +28,7 @@ public final class Systemd {
      * Notifies systemd of the node's state, such as {@code READY=1}. Runs {@code systemd-notify}, because Java has no Unix datagram
      * sockets. A failure is only logged.
      */
-    public static void send(List<String> assignments) {
+    public static void notifyState(List<String> assignments) {
         try {
             run(Stream.concat(Stream.of("systemd-notify"), assignments.stream()).toList());
         } catch (IOException e) {

@@ -40,7 +40,7 @@ public final class Watchdog implements AutoCloseable {
 
     /** Starts the periodic checks if the systemd unit sets {@code WatchdogSec}. */
     public Watchdog(Map<String, String> environment) {
-        this(() -> Systemd.send(List.of("WATCHDOG=1")));
+        this(() -> Systemd.notifyState(List.of("WATCHDOG=1")));
         String timeoutMicros = environment.getOrDefault("WATCHDOG_USEC", "");
         if (timeoutMicros.matches("[1-9]\\d{3,17}")) {
             long periodMicros = Long.parseLong(timeoutMicros) / NOTIFICATIONS_PER_TIMEOUT;

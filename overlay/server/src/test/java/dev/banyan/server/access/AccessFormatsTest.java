@@ -50,7 +50,7 @@ class AccessFormatsTest {
         String text = recorded("token").strip();
         AccessToken token = AccessToken.parse("'" + text.substring(0, 60) + "\r\n" + text.substring(60) + "'");
 
-        assertThat(token.text()).isEqualTo(text);
+        assertThat(token.encode()).isEqualTo(text);
         assertThat(AccessToken.parse("“" + text + "”")).isEqualTo(token);
         assertThat(token.addresses()).containsExactly("127.0.0.1:23443");
         assertThat(authenticator.authenticate(text).grant().permissions())

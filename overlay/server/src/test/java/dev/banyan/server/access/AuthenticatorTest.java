@@ -15,7 +15,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AuthenticatorTest {
     private static final Executor OWN_THREAD = task -> new Thread(task).start();
 
-    private final Origin origin = Origin.of(OriginSettings.defaults());
+    private final OriginClient origin = OriginClient.of(OriginSettings.defaults());
     private volatile Instant now = Instant.parse("2027-01-01T00:00:00Z");
     private TestIssuer issuer;
     private AccessDirectory directory;
@@ -179,7 +179,7 @@ class AuthenticatorTest {
         "http://127.0.0.1/k, true, true"
     })
     void onlyALoopbackIssuerMayHaveKeysWithoutHttps(URI keys, boolean isLoopbackIssuer, boolean isAllowed) {
-        assertThat(OidcTrust.isProtected(keys, isLoopbackIssuer)).isEqualTo(isAllowed);
+        assertThat(OidcTrust.isSecureUrl(keys, isLoopbackIssuer)).isEqualTo(isAllowed);
     }
 
     @Test
@@ -238,7 +238,7 @@ class AuthenticatorTest {
     void stopsAcceptingAWithdrawnKey() throws Exception {
         open(sign(claims(), FIRST));
         issuer.published = SECOND;
-        now = now.plus(IssuerKeys.FRESH_TIME);
+        now = now.plus(IssuerKeys.FRESH_AGE_MAX);
 
         assertRefused(sign(claims(), FIRST), "not signed by its issuer");
     }
@@ -264,9 +264,9 @@ class AuthenticatorTest {
         open(sign(claims(), FIRST));
         issuer.status = 500;
 
-        now = now.plus(IssuerKeys.FRESH_TIME);
+        now = now.plus(IssuerKeys.FRESH_AGE_MAX);
         open(sign(claims(), FIRST));
-        now = now.plus(IssuerKeys.STALE_TIME);
+        now = now.plus(IssuerKeys.STALE_AGE_MAX);
         assertUnavailable(sign(claims(), FIRST));
     }
 

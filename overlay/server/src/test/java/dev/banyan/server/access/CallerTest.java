@@ -50,9 +50,9 @@ class CallerTest {
     void theGrantsSelectorIsTheDefaultAndTheLimit() {
         Caller caller = caller("*", Verb.DEPLOY);
 
-        assertThat(caller.bound(Optional.empty())).contains(Selector.parse("role=web"));
-        assertThat(caller.bound(Optional.of(Selector.parse("site=a")))).contains(Selector.parse("role=web,site=a"));
-        assertThatThrownBy(() -> caller.bound(Optional.of(Selector.parse("role!=web"))))
+        assertThat(caller.restrict(Optional.empty())).contains(Selector.parse("role=web"));
+        assertThat(caller.restrict(Optional.of(Selector.parse("site=a")))).contains(Selector.parse("role=web,site=a"));
+        assertThatThrownBy(() -> caller.restrict(Optional.of(Selector.parse("role!=web"))))
                 .isInstanceOf(ForbiddenException.class);
     }
 }

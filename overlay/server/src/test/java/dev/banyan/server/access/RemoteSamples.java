@@ -156,13 +156,13 @@ final class RemoteSamples {
 
     private void blobs(Supplier<String> begin) {
         String uploads = " /v2/{name...}/blobs/uploads";
-        String layer = "/v2/shop/blobs/" + Sha256.of(CONTENT);
+        String layer = "/v2/shop/blobs/" + Sha256.prefixedHex(CONTENT);
         add("GET /v2/").admits(Outsider.values());
         add("GET /v2").admits(Outsider.values());
         add("POST" + uploads + "/", "/v2/shop/blobs/uploads/").admits(ENVIRONMENT, SELECTOR);
         add("POST" + uploads, "/v2/shop/blobs/uploads").admits(ENVIRONMENT, SELECTOR);
         for (String method : List.of("GET", "PATCH", "PUT", "DELETE")) {
-            add(method + uploads + "/{reference}", begin.get() + "?digest=" + Sha256.of(new byte[0]))
+            add(method + uploads + "/{reference}", begin.get() + "?digest=" + Sha256.prefixedHex(new byte[0]))
                     .notFoundFor(ENVIRONMENT, SELECTOR);
         }
         add("GET /v2/{name...}/blobs/{reference}", layer)
@@ -177,7 +177,7 @@ final class RemoteSamples {
         add("GET /v2/{name...}/tags/{reference}", "/v2/shop/tags/list")
                 .admits(ENVIRONMENT, VERB)
                 .notFoundFor(SELECTOR);
-        add("GET /v2/{name...}/referrers/{reference}", "/v2/shop/referrers/" + Sha256.of(CONTENT))
+        add("GET /v2/{name...}/referrers/{reference}", "/v2/shop/referrers/" + Sha256.prefixedHex(CONTENT))
                 .admits(ENVIRONMENT, SELECTOR, VERB);
         // A registry push has no selector of its own; it gets that of its grant.
         add("PUT" + route, "/v2/shop/manifests/3").admits(ENVIRONMENT, SELECTOR);

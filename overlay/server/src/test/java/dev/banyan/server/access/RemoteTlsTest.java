@@ -36,7 +36,7 @@ class RemoteTlsTest {
     @TempDir
     Path root;
 
-    private static RemoteSettings settings(Optional<RemoteSettings.Supplied> supplied) {
+    private static RemoteSettings settings(Optional<RemoteSettings.CertificateFiles> supplied) {
         return new RemoteSettings(
                 "0.0.0.0",
                 7443,
@@ -50,7 +50,7 @@ class RemoteTlsTest {
     }
 
     private static Signer issue(CertificateAuthority authority, String name) throws IOException {
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         return new Signer(
                 keys.getPrivate(),
                 authority.issue(
@@ -78,7 +78,7 @@ class RemoteTlsTest {
     private RemoteSettings supplying(Signer signer) throws IOException {
         Path file = root.resolve("supplied.pem");
         SecretFiles.write(SecretFiles.Content.of(file, signer));
-        return settings(Optional.of(new RemoteSettings.Supplied(file, file)));
+        return settings(Optional.of(new RemoteSettings.CertificateFiles(file, file)));
     }
 
     /** Returns the certificate that the client has accepted. */

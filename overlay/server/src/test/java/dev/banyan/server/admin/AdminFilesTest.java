@@ -47,9 +47,9 @@ class AdminFilesTest {
     @Test
     void tellsWhereTheInterfaceListens() throws IOException {
         AdminFiles files = new AdminFiles(directory);
-        files.address(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 7371));
+        files.writeAddress(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 7371));
         assertThat(directory.resolve("admin.address")).hasContent("127.0.0.1:7371");
-        files.address(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 7371));
+        files.writeAddress(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 7371));
         assertThat(directory.resolve("admin.address")).hasContent("[0:0:0:0:0:0:0:1]:7371");
     }
 
@@ -65,7 +65,7 @@ class AdminFilesTest {
     @Test
     void makesTokensThatDoNotTellThemselves() {
         AdminToken token = AdminToken.random();
-        assertThat(token.toString()).doesNotContain(token.digits());
-        assertThat(AdminToken.random().digits()).isNotEqualTo(token.digits());
+        assertThat(token.toString()).doesNotContain(token.secret());
+        assertThat(AdminToken.random().secret()).isNotEqualTo(token.secret());
     }
 }

@@ -114,12 +114,12 @@ class CommandsOnNodesTest {
                 """.formatted(name, directory.resolve(name), spool(), more));
         return StandaloneNode.start(settings(name), new NodeProcess() {
             @Override
-            public OverlaySettings settings() {
+            public OverlaySettings readSettings() {
                 return CommandsOnNodesTest.settings(name);
             }
 
             @Override
-            public void logLevel(String level) {
+            public void setLogLevel(String level) {
                 LEVELS.add(level);
             }
         });

@@ -3,7 +3,7 @@ package dev.banyan.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -86,14 +86,15 @@ class ConsoleTest {
 
     @Test
     void linesOfATreeAreUsedOnlyWhereTheyCanBeShown() {
-        assertThat(new TestConsole().console().unicode()).isTrue();
-        Features ascii = new Features(true, true, 80, true, StandardCharsets.US_ASCII);
-        assertThat(new TestConsole(ascii).console().unicode()).isFalse();
+        assertThat(new TestConsole().console().canDrawBoxes()).isTrue();
+        TerminalFeatures ascii = new TerminalFeatures(true, true, 80, true, StandardCharsets.US_ASCII);
+        assertThat(new TestConsole(ascii).console().canDrawBoxes()).isFalse();
     }
 
     @Test
     void jsonSurvivesAnOutputEncodingOtherThanUtf8() {
-        TestConsole recorded = new TestConsole(new Features(false, false, 80, false, StandardCharsets.US_ASCII));
+        TestConsole recorded =
+                new TestConsole(new TerminalFeatures(false, false, 80, false, StandardCharsets.US_ASCII));
 
         recorded.console().printJson(Map.of("name", "B\u00e4ume"));
 
@@ -104,9 +105,9 @@ class ConsoleTest {
     void progressIsShownOnStderrWithinTheWidthOfTheTerminal() {
         TestConsole recorded = TestConsole.watched(true);
         try (Progress progress = recorded.console().progress("sending", 4_000_000)) {
-            progress.reached(1_000_000);
+            progress.advanceTo(1_000_000);
             Awaitility.await().until(() -> recorded.err().contains("25 %"));
-            progress.reached(4_000_000);
+            progress.advanceTo(4_000_000);
         }
 
         assertThat(recorded.err()).contains("sending", "100 %").endsWith("\n");
@@ -120,7 +121,7 @@ class ConsoleTest {
         TestConsole recorded = TestConsole.watched(true);
         String erased = "\r" + " ".repeat(59) + "\r";
         try (Progress progress = recorded.console().progress("sending", 4)) {
-            progress.reached(1);
+            progress.advanceTo(1);
             recorded.console().note("killed oslo");
             recorded.console().print("lima re-attached");
         }
@@ -134,13 +135,13 @@ class ConsoleTest {
     void progressIsSilentWhenNobodyWatches() {
         TestConsole recorded = new TestConsole();
         try (Progress progress = recorded.console().progress("sending", 4)) {
-            progress.reached(4);
+            progress.advanceTo(4);
         }
 
         assertThat(recorded.err()).isEmpty();
     }
 
     private static Console console(Properties properties, Map<String, String> environment) {
-        return new TestConsole(Features.of(properties, environment)).console();
+        return new TestConsole(TerminalFeatures.of(properties, environment)).console();
     }
 }

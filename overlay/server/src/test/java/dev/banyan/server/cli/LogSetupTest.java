@@ -30,8 +30,8 @@ class LogSetupTest {
         assertThat(List.of(
                         new LoggingEvent("", loggers.getLogger("a.b.Node"), Level.INFO, "child {}", null, arguments),
                         new LoggingEvent("", loggers.getLogger("plain"), Level.ERROR, "failed {}", failure, arguments)))
-                .allSatisfy(
-                        event -> assertThat(new LogSetup.Line().doLayout(event)).isEqualTo(released.doLayout(event)));
+                .allSatisfy(event ->
+                        assertThat(new LogSetup.LineLayout().doLayout(event)).isEqualTo(released.doLayout(event)));
     }
 
     @Test

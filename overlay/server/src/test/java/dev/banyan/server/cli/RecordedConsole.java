@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -13,28 +13,28 @@ public final class RecordedConsole {
     private final Charset charset;
     private final Console console;
 
-    private RecordedConsole(Features features, Map<String, String> environment) {
+    private RecordedConsole(TerminalFeatures features, Map<String, String> environment) {
         charset = features.charset();
         console = new Console(out, err, features, environment);
     }
 
     /** Nobody watches. */
     public static RecordedConsole piped() {
-        return of(new Features(false, false, 80, true, StandardCharsets.UTF_8));
+        return of(new TerminalFeatures(false, false, 80, true, StandardCharsets.UTF_8));
     }
 
     /** Somebody watches both streams. */
     public static RecordedConsole watched(boolean colour) {
-        return of(new Features(true, true, 60, colour, StandardCharsets.UTF_8));
+        return of(new TerminalFeatures(true, true, 60, colour, StandardCharsets.UTF_8));
     }
 
-    public static RecordedConsole of(Features features) {
+    public static RecordedConsole of(TerminalFeatures features) {
         return new RecordedConsole(features, Map.of());
     }
 
     /** As {@link #piped}, for a command with these environment variables. */
     public static RecordedConsole with(Map<String, String> environment) {
-        return new RecordedConsole(new Features(false, false, 80, false, StandardCharsets.UTF_8), environment);
+        return new RecordedConsole(new TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8), environment);
     }
 
     public Console console() {

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.download.GetCommand;
 import dev.banyan.server.cli.download.MirrorCommand;
 import dev.banyan.server.cli.download.PinCommand;
@@ -41,7 +41,7 @@ import picocli.CommandLine.ScopeType;
 public final class TestConsole {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Features features;
+    private final TerminalFeatures features;
     private final Console console;
 
     /** The commands of an operator, as the command line has them. */
@@ -85,17 +85,17 @@ public final class TestConsole {
 
     /** Nobody watches. */
     public TestConsole() {
-        this(new Features(false, false, 80, false, StandardCharsets.UTF_8));
+        this(new TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
     }
 
-    public TestConsole(Features features) {
+    public TestConsole(TerminalFeatures features) {
         this.features = features;
         this.console = new Console(out, err, features);
     }
 
     /** Somebody watches both streams. */
     public static TestConsole watched(boolean colour) {
-        return new TestConsole(new Features(true, true, 60, colour, StandardCharsets.UTF_8));
+        return new TestConsole(new TerminalFeatures(true, true, 60, colour, StandardCharsets.UTF_8));
     }
 
     public Console console() {
@@ -112,7 +112,7 @@ public final class TestConsole {
 
     /** Runs the command that the first argument names. @return the exit code */
     public int run(String... arguments) {
-        CommandLine commands = new CommandLine(new Commands(), new ConsoleFactory(console));
+        CommandLine commands = new CommandLine(new Commands(), new CommandFactory(console));
         return run(commands, arguments);
     }
 

@@ -15,7 +15,7 @@ class ConfigReloaderTest {
         "labels.owner, ann@example.com, ann@example.com"
     })
     void reportsAProxyWithoutItsCredentials(String key, String value, String shown) {
-        assertThat(ConfigReloader.text(key, ConfigValueFactory.fromAnyRef(value)))
+        assertThat(ConfigReloader.formatValue(key, ConfigValueFactory.fromAnyRef(value)))
                 .isEqualTo(shown);
     }
 }

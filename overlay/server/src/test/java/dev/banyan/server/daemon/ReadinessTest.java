@@ -50,7 +50,7 @@ class ReadinessTest {
     }
 
     private boolean isReady(long nowNanos, ClusterView cluster, TreeSnapshot tree, List<String> listed) {
-        return core.judge(nowNanos, new Readiness.Facts(cluster, tree, listed, true))
+        return core.evaluate(nowNanos, new Readiness.Facts(cluster, tree, listed, true))
                 .ok();
     }
 
@@ -75,7 +75,7 @@ class ReadinessTest {
 
     @Test
     void aNodeIsNotReadyUntilEveryCoreNodeReachesIt() {
-        assertThat(core.judge(0, new Readiness.Facts(JOINED, CHILD, BOTH, false))
+        assertThat(core.evaluate(0, new Readiness.Facts(JOINED, CHILD, BOTH, false))
                         .problems())
                 .containsExactly("not yet reached by every core node");
     }
@@ -92,13 +92,13 @@ class ReadinessTest {
     @Test
     void anEdgeNodeNeedsASeedOrANeighbour() {
         Readiness edge = new Readiness(true);
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), true))
+        assertThat(edge.evaluate(0, new Readiness.Facts(JOINED, ALONE, List.of(), true))
                         .ok())
                 .isTrue();
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, CHILD, List.of(), false))
+        assertThat(edge.evaluate(0, new Readiness.Facts(JOINED, CHILD, List.of(), false))
                         .ok())
                 .isTrue();
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), false))
+        assertThat(edge.evaluate(0, new Readiness.Facts(JOINED, ALONE, List.of(), false))
                         .ok())
                 .isFalse();
     }

@@ -49,7 +49,7 @@ class StandaloneNodeTest {
                 // A directory that is not empty makes the write fail, also for root.
                 Files.createDirectories(state.resolve(AdminFiles.ADDRESS + AtomicFile.TEMPORARY_SUFFIX + "/entry"));
 
-                seed.followControl(system -> Cluster.get(system)
+                seed.followActorSystem(system -> Cluster.get(system)
                         .manager()
                         .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + address))));
 

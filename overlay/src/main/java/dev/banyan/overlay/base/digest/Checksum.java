@@ -46,11 +46,11 @@ public final class Checksum {
     }
 
     /** Returns the value that {@link #append} was given, or all bytes if they do not end with a checksum. */
-    public static byte[] verify(byte[] stored) throws MismatchException {
+    public static byte[] verifyAndStrip(byte[] stored) throws MismatchException {
         int covered = stored.length - SUFFIX_BYTES;
         String suffix = covered > 0 ? new String(stored, covered, SUFFIX_BYTES, StandardCharsets.US_ASCII) : "";
         if (!SUFFIX.matcher(suffix).matches()) {
-            return covered > 0 && differInOnePlace(suffix, suffixOf(stored, covered))
+            return covered > 0 && differInOneCharacter(suffix, suffixOf(stored, covered))
                     ? Arrays.copyOf(stored, covered - 1)
                     : stored;
         }
@@ -60,7 +60,7 @@ public final class Checksum {
         return Arrays.copyOf(stored, covered - 1);
     }
 
-    private static boolean differInOnePlace(String suffix, String expected) {
+    private static boolean differInOneCharacter(String suffix, String expected) {
         return IntStream.range(0, SUFFIX_BYTES)
                         .filter(index -> suffix.charAt(index) != expected.charAt(index))
                         .count()

@@ -45,7 +45,7 @@ public final class Sha256 {
     }
 
     /** The digest of some content, formatted by {@link #text}. */
-    public static String of(byte[] content) {
+    public static String prefixedHex(byte[] content) {
         return text(create().digest(content));
     }
 

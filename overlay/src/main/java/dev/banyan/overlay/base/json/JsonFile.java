@@ -28,7 +28,7 @@ public final class JsonFile {
 
     /** Returns the verified JSON text, for a caller that has its own codec. */
     public static byte[] readJson(Path file) throws IOException {
-        return Checksum.verify(Files.readAllBytes(file));
+        return Checksum.verifyAndStrip(Files.readAllBytes(file));
     }
 
     /** Reads a value, and ignores unknown fields. */
@@ -39,11 +39,13 @@ public final class JsonFile {
     /** Reads an object whose field {@code format} must equal the argument. A JSON value that is not an object counts as damage. */
     public static <T> T read(Path file, Class<T> type, int format) throws IOException {
         JsonNode tree = read(file, JsonNode.class);
-        return tree.isObject() ? bind(tree, type, format) : requireValue(Lenient.MAPPER.treeToValue(tree, type), file);
+        return tree.isObject()
+                ? convertTree(tree, type, format)
+                : requireValue(Lenient.MAPPER.treeToValue(tree, type), file);
     }
 
     /** Converts a JSON tree after checking its field {@code format}, so that a newer format is not mistaken for damage. */
-    public static <T> T bind(JsonNode tree, Class<T> type, int format) throws IOException {
+    public static <T> T convertTree(JsonNode tree, Class<T> type, int format) throws IOException {
         int found = tree.path("format").asInt();
         if (found != format) {
             throw new IOException("unsupported format " + found + ", expected " + format);

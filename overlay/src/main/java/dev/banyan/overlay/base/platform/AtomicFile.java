@@ -94,12 +94,12 @@ public final class AtomicFile {
     }
 
     private FileAttribute<?>[] attributes() throws IOException {
-        return permissions == null ? new FileAttribute<?>[0] : Permissions.atCreation(path, permissions);
+        return permissions == null ? new FileAttribute<?>[0] : Permissions.creationAttributes(path, permissions);
     }
 
     private void setUp(Path created) throws IOException {
         if (permissions != null) {
-            Permissions.confirm(created, permissions);
+            Permissions.removeInheritedAcl(created, permissions);
         }
         setup.apply(created);
     }
@@ -123,7 +123,7 @@ public final class AtomicFile {
      * As {@link #write(byte[])}, but if that fails, as on a full disk, overwrites the existing file in place. This needs no new block.
      * It is done only for content that fits in one sector, which is written atomically; the file is truncated in a separate step.
      */
-    public void writeEvenIfFull(byte[] content) throws IOException {
+    public void writeEvenIfDiskFull(byte[] content) throws IOException {
         try {
             write(content);
         } catch (IOException e) {
@@ -189,8 +189,8 @@ public final class AtomicFile {
 
     /** Renames a file or tree of the same file system to this path. The caller must have synced the source's content. */
     public void moveFrom(Path source) throws IOException {
-        Replacement.system().move(source, path);
-        syncName();
+        AtomicRenamer.system().move(source, path);
+        syncParent();
         if (!parentOf(source).equals(parentOf(path))) {
             syncDirectory(parentOf(source), opener);
         }
@@ -201,9 +201,9 @@ public final class AtomicFile {
      *
      * @param temporary where the link is created, in the same file system
      */
-    public void linkTo(Path target, Path temporary) throws IOException {
+    public void replaceWithLink(Path target, Path temporary) throws IOException {
         Files.deleteIfExists(temporary);
-        Links.createSymbolic(temporary, target);
+        FileLinks.createSymbolic(temporary, target);
         // A link cannot be opened; it is synced with its directory.
         syncDirectory(parentOf(temporary), opener);
         moveFrom(temporary);
@@ -213,7 +213,7 @@ public final class AtomicFile {
     public boolean delete() throws IOException {
         boolean existed = Files.deleteIfExists(path);
         if (existed) {
-            syncName();
+            syncParent();
         }
         return existed;
     }
@@ -240,11 +240,11 @@ public final class AtomicFile {
             }
         }
         syncDirectory(path, opener);
-        syncName();
+        syncParent();
     }
 
     /** Syncs the parent directory, which makes the file's directory entry durable even if the file was created by other means. */
-    public void syncName() {
+    public void syncParent() {
         syncDirectory(parentOf(path), opener);
     }
 
@@ -286,7 +286,7 @@ public final class AtomicFile {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
                 content.writeTo(out);
             }
-            Replacement.system().move(temporary, file);
+            AtomicRenamer.system().move(temporary, file);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(temporary);
             throw e;

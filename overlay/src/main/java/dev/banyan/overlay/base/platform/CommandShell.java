@@ -48,12 +48,12 @@ public enum CommandShell {
     public abstract List<String> command(String line);
 
     /** Whether an environment variable with this value could inject shell syntax. {@code cmd.exe} expands variables before it parses a line. */
-    public boolean mayInterpret(String value) {
+    public boolean risksInjection(String value) {
         return this == CMD && value.chars().anyMatch(c -> c < ' ' || "\"&|<>^%!()".indexOf(c) >= 0);
     }
 
     /** Whether this exit code means that a program was not found, or is not executable. */
-    public boolean couldNotStart(int exitCode) {
+    public boolean isStartFailure(int exitCode) {
         return exitCode == 126 || exitCode == 127 || (this == CMD && exitCode == 9009);
     }
 

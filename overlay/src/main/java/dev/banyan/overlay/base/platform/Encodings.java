@@ -20,17 +20,17 @@ public final class Encodings {
         // A console's code page is spelt differently from native.encoding, so equal values mean that there is no
         // console.
         String stdoutEncoding = properties.getProperty("stdout.encoding", "");
-        return named(properties.getProperty(
+        return charsetOrUtf8(properties.getProperty(
                 "sun.stdout.encoding",
                 stdoutEncoding.equals(properties.getProperty("native.encoding")) ? "" : stdoutEncoding));
     }
 
     /** The encoding in which the JVM receives its arguments. */
     static Charset ofArguments(Properties properties) {
-        return named(properties.getProperty("sun.jnu.encoding", ""));
+        return charsetOrUtf8(properties.getProperty("sun.jnu.encoding", ""));
     }
 
-    private static Charset named(String name) {
+    private static Charset charsetOrUtf8(String name) {
         return !name.isEmpty() && Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.UTF_8;
     }
 }

@@ -10,10 +10,10 @@ import java.nio.channels.OverlappingFileLockException;
  * on POSIX systems only until the process closes any channel of the file.
  */
 public final class FileLocks {
-    private static final long POSITION = 1L << 62;
+    private static final long LOCKED_BYTE_OFFSET = 1L << 62;
 
     /** The result of an attempt to lock a file. */
-    public enum Attempt {
+    public enum Outcome {
         ACQUIRED,
         HELD_BY_THIS_PROCESS,
         HELD_BY_ANOTHER_PROCESS
@@ -22,25 +22,27 @@ public final class FileLocks {
     private FileLocks() {}
 
     /** Locks a writable file, without waiting. */
-    public static Attempt tryExclusive(FileChannel file) throws IOException {
-        return attempt(file, false);
+    public static Outcome tryExclusive(FileChannel file) throws IOException {
+        return tryAcquire(file, false);
     }
 
     /** Locks a readable file, without waiting. Other processes can take a shared lock too, but no other channel of this JVM can. */
-    public static Attempt tryShared(FileChannel file) throws IOException {
-        return attempt(file, true);
+    public static Outcome tryShared(FileChannel file) throws IOException {
+        return tryAcquire(file, true);
     }
 
     /** Locks a writable file, and waits for other processes as long as necessary. The caller must ensure that no other thread of this JVM locks it. */
     public static void awaitExclusive(FileChannel file) throws IOException {
-        file.lock(POSITION, 1, false);
+        file.lock(LOCKED_BYTE_OFFSET, 1, false);
     }
 
-    private static Attempt attempt(FileChannel file, boolean isShared) throws IOException {
+    private static Outcome tryAcquire(FileChannel file, boolean isShared) throws IOException {
         try {
-            return file.tryLock(POSITION, 1, isShared) == null ? Attempt.HELD_BY_ANOTHER_PROCESS : Attempt.ACQUIRED;
+            return file.tryLock(LOCKED_BYTE_OFFSET, 1, isShared) == null
+                    ? Outcome.HELD_BY_ANOTHER_PROCESS
+                    : Outcome.ACQUIRED;
         } catch (OverlappingFileLockException e) {
-            return Attempt.HELD_BY_THIS_PROCESS;
+            return Outcome.HELD_BY_THIS_PROCESS;
         }
     }
 }

@@ -21,20 +21,22 @@ public final class FileModes {
 
     /** Sets a mode of 0..07777. Does nothing for {@link #NONE}, or on a system without modes. */
     public static void set(Path file, int mode) throws IOException {
-        if (mode != NONE && UnixAttributes.exist(file)) {
+        if (mode != NONE && UnixAttributes.areSupported(file)) {
             Files.setAttribute(file, "unix:mode", mode);
         }
     }
 
     /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Creates a file to find out. */
     public static int ofNewFiles(Path directory) throws IOException {
-        return UnixAttributes.exist(directory) ? readModeAndDelete(Files.createFile(Links.probeIn(directory))) : NONE;
+        return UnixAttributes.areSupported(directory)
+                ? readModeAndDelete(Files.createFile(FileLinks.newProbePath(directory)))
+                : NONE;
     }
 
     /** As {@link #ofNewFiles}, for a subdirectory. */
     public static int ofNewDirectories(Path directory) throws IOException {
-        return UnixAttributes.exist(directory)
-                ? readModeAndDelete(Files.createDirectory(Links.probeIn(directory)))
+        return UnixAttributes.areSupported(directory)
+                ? readModeAndDelete(Files.createDirectory(FileLinks.newProbePath(directory)))
                 : NONE;
     }
 

@@ -18,12 +18,12 @@ public final class FileOwners {
     private final Map<String, GroupPrincipal> groups = new HashMap<>();
 
     /** This system has no such user or group. */
-    public static final class UnknownException extends IOException {
+    public static final class UnknownOwnerException extends IOException {
         private static final long serialVersionUID = 1L;
 
         private final boolean isGroup;
 
-        private UnknownException(boolean isGroup, UserPrincipalNotFoundException cause) {
+        private UnknownOwnerException(boolean isGroup, UserPrincipalNotFoundException cause) {
             super(cause);
             this.isGroup = isGroup;
         }
@@ -35,7 +35,7 @@ public final class FileOwners {
     }
 
     /** Sets the user and the group, each a name or a number. Follows no link, and does nothing on a system without modes. */
-    public void give(Path file, String userName, String groupName) throws IOException {
+    public void setOwnerAndGroup(Path file, String userName, String groupName) throws IOException {
         PosixFileAttributeView posix =
                 Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         if (posix == null) {
@@ -50,7 +50,7 @@ public final class FileOwners {
                 groups.put(groupName, lookup.lookupPrincipalByGroupName(groupName));
             }
         } catch (UserPrincipalNotFoundException e) {
-            throw new UnknownException(users.containsKey(userName), e);
+            throw new UnknownOwnerException(users.containsKey(userName), e);
         }
         posix.setOwner(users.get(userName));
         posix.setGroup(groups.get(groupName));

@@ -43,10 +43,10 @@ public record FileStatus(
     private static final int MODE_BITS = 07777;
 
     /** Linux's file systems that write-protect a clean page, and update the timestamps on the next write to it. tmpfs does neither. */
-    private static final Set<String> TRACKING_MAPPED_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
+    private static final Set<String> TYPES_TRACKING_MAPPED_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
 
     public static FileStatus of(Path file) throws IOException {
-        if (!UnixAttributes.exist(file)) {
+        if (!UnixAttributes.areSupported(file)) {
             BasicFileAttributes basic =
                     Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             Type type = basic.isDirectory()
@@ -77,22 +77,22 @@ public record FileStatus(
     }
 
     /** The file's change time (ctime), or its modification time on a system without one. Follows no link. */
-    public static Instant changed(Path file) throws IOException {
-        return changed(file, LinkOption.NOFOLLOW_LINKS);
+    public static Instant changeTime(Path file) throws IOException {
+        return changeTime(file, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** As {@link #changed(Path)}, but follows symbolic links. */
-    public static Instant targetChanged(Path file) throws IOException {
-        return changed(file, new LinkOption[0]);
+    /** As {@link #changeTime(Path)}, but follows symbolic links. */
+    public static Instant targetChangeTime(Path file) throws IOException {
+        return changeTime(file, new LinkOption[0]);
     }
 
-    /** The result of {@link #changed(Path)}, and the file's device number, which is 0 on a system without device numbers. */
+    /** The result of {@link #changeTime(Path)}, and the file's device number, which is 0 on a system without device numbers. */
     public record Change(Instant time, long device) {}
 
     /** Reads the change time and the device number with one system call. */
-    public static Change change(Path file) throws IOException {
-        if (!UnixAttributes.exist(file)) {
-            return new Change(changed(file), 0);
+    public static Change changeTimeAndDevice(Path file) throws IOException {
+        if (!UnixAttributes.areSupported(file)) {
+            return new Change(changeTime(file), 0);
         }
         Map<String, Object> unix = Files.readAttributes(file, "unix:ctime,dev", LinkOption.NOFOLLOW_LINKS);
         return new Change(value(unix, "ctime", FileTime.class).toInstant(), value(unix, "dev", Long.class));
@@ -101,12 +101,13 @@ public record FileStatus(
     /** Whether this path's file system updates the change time, with sub-second precision, when a synced file is written through {@code mmap}. */
     public static boolean tracksMappedWrites(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX
-                && TRACKING_MAPPED_WRITES.contains(Files.getFileStore(path).type())
-                && targetChanged(path).get(ChronoField.NANO_OF_SECOND) != 0;
+                && TYPES_TRACKING_MAPPED_WRITES.contains(
+                        Files.getFileStore(path).type())
+                && targetChangeTime(path).get(ChronoField.NANO_OF_SECOND) != 0;
     }
 
-    private static Instant changed(Path file, LinkOption... options) throws IOException {
-        String attribute = UnixAttributes.exist(file) ? "unix:ctime" : "lastModifiedTime";
+    private static Instant changeTime(Path file, LinkOption... options) throws IOException {
+        String attribute = UnixAttributes.areSupported(file) ? "unix:ctime" : "lastModifiedTime";
         return ((FileTime) Files.getAttribute(file, attribute, options)).toInstant();
     }
 

@@ -27,7 +27,7 @@ public final class FileSystemSync {
     }
 
     /** Syncs the file system of a path, and returns whether that has succeeded within a minute. Blocking. */
-    public static boolean run(Path path) throws IOException {
+    public static boolean syncAndWait(Path path) throws IOException {
         Optional<Process> sync = start(OperatingSystem.current(), path);
         try {
             return sync.isPresent()

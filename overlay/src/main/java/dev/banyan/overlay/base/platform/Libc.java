@@ -9,7 +9,7 @@ public final class Libc {
             Pattern.compile("/(ld-musl-[^/\\s]+|libc\\.musl-[^/\\s]+|[^/\\s]*musl/(lib/)?libc\\.so)");
 
     private static final boolean IS_MUSL =
-            ProcFiles.read("self/maps").map(Libc::mapsMusl).orElse(false);
+            ProcFiles.read("self/maps").map(Libc::listsMusl).orElse(false);
 
     private Libc() {}
 
@@ -19,7 +19,7 @@ public final class Libc {
     }
 
     /** Whether a process's memory map includes musl. Looking for the file is not enough, because a system may have both C libraries installed. */
-    static boolean mapsMusl(String maps) {
+    static boolean listsMusl(String maps) {
         return MUSL.matcher(maps).find();
     }
 }

@@ -59,7 +59,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     public Optional<String> violation(String name, Collection<String> others) {
         return violation(name)
                 .or(() -> others.stream()
-                        .filter(other -> mayConfuseNames()
+                        .filter(other -> mayFoldNames()
                                 && !other.equals(name)
                                 && folded(other).equals(folded(name)))
                         .findFirst()
@@ -68,7 +68,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
 
     /** As {@link #violation}, for a {@linkplain RawNames raw name}, which does not depend on the locale. */
     public Optional<String> rawViolation(String raw) {
-        if (!mayConfuseNames()) {
+        if (!mayFoldNames()) {
             return Optional.empty();
         }
         String text = RawNames.decoded(raw);
@@ -79,7 +79,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     }
 
     /** The remedy if the locale has garbled a name that was read from a directory or the command line; otherwise empty. Does not block. */
-    public Optional<String> garbled(String name) {
+    public Optional<String> remedyIfGarbled(String name) {
         return !isUnicode() && name.indexOf(UNDECODED) >= 0 ? Optional.of(localeRemedy()) : Optional.empty();
     }
 
@@ -113,7 +113,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     }
 
     /** Whether this system's default file system ignores case or Unicode normalization. */
-    public boolean mayConfuseNames() {
+    public boolean mayFoldNames() {
         return system == OperatingSystem.WINDOWS || system == OperatingSystem.MACOS;
     }
 
@@ -123,13 +123,13 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     }
 
     /** Finds an existing file that this absolute path denotes although the file's name is spelt differently, for example in case. Blocking. */
-    public static Optional<Path> namesake(Path target) throws IOException {
+    public static Optional<Path> findAlias(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            return namesake(target, files);
+            return findAlias(target, files);
         } catch (AccessDeniedException e) {
             return Optional.empty(); // Some directories can be written, but not listed.
         } catch (DirectoryIteratorException e) {
@@ -138,7 +138,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     }
 
     /** @param listed the entries of the target's directory; the target must exist */
-    static Optional<Path> namesake(Path target, Iterable<Path> listed) {
+    static Optional<Path> findAlias(Path target, Iterable<Path> listed) {
         List<Path> others = new ArrayList<>();
         for (Path file : listed) {
             // On Windows, Path.equals ignores case.
@@ -167,7 +167,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
     }
 
     /** Tests in a temporary subdirectory whether the file system treats two {@linkplain RawNames raw names} as the same name. Blocking. */
-    public static boolean areConfused(Path directory, String raw, String otherRaw) throws IOException {
+    public static boolean areSameName(Path directory, String raw, String otherRaw) throws IOException {
         Path probe = Files.createTempDirectory(directory, "names");
         Path file = probe.resolve(RawNames.toPath(raw));
         try {

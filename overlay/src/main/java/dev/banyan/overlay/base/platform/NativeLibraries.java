@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 
 /**
  * Chooses where native libraries are unpacked from their jars: the JVM's temporary directory, or the
- * {@linkplain Scratch#offer state directory} if the former is read-only or mounted {@code noexec}. A directory that the application has
+ * {@linkplain Scratch#setFallback state directory} if the former is read-only or mounted {@code noexec}. A directory that the application has
  * configured for a library takes precedence. Thread-safe; all methods block.
  */
 public final class NativeLibraries {
     private static final String PREFIX = "banyan-native";
-    private static final String NETTY_DIRECTORY = "io.netty.native.workdir";
+    private static final String NETTY_DIRECTORY_PROPERTY = "io.netty.native.workdir";
 
     /** The age at which a leftover directory is deleted. A younger one may belong to a process that is about to load its library. */
     private static final Duration LEFTOVER_AGE = Duration.ofMinutes(10);
@@ -42,19 +42,21 @@ public final class NativeLibraries {
      *
      * @return a warning with the remedy, if no directory is usable
      */
-    public static synchronized Optional<String> prepare() {
-        if (System.getProperty(NETTY_DIRECTORY) != null
+    public static synchronized Optional<String> configureNettyDirectory() {
+        if (System.getProperty(NETTY_DIRECTORY_PROPERTY) != null
                 || System.getProperty("io.netty.tmpdir") != null
                 || canExecute(Scratch.systemDirectory())) {
             return Optional.empty();
         }
         Optional<Path> alternativeDirectory = alternativeDirectory();
-        alternativeDirectory.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY, directory.toString()));
-        return alternativeDirectory.isPresent() ? Optional.empty() : Optional.of(warning(Scratch.systemDirectory()));
+        alternativeDirectory.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY_PROPERTY, directory.toString()));
+        return alternativeDirectory.isPresent()
+                ? Optional.empty()
+                : Optional.of(noDirectoryWarning(Scratch.systemDirectory()));
     }
 
     /** The consequence and the remedy if neither this temporary directory nor the state directory is usable. */
-    public static String warning(Path temporary) {
+    public static String noDirectoryWarning(Path temporary) {
         return "the temporary directory " + temporary
                 + " is missing, read-only or mounted noexec, so native libraries cannot be loaded; set"
                 + " banyan.state-directory, or the system property java.io.tmpdir, to a writable directory that allows execution";
@@ -102,7 +104,7 @@ public final class NativeLibraries {
         Path probe = directory.resolve(
                 "." + PREFIX + Long.toHexString(ThreadLocalRandom.current().nextLong()));
         try {
-            Files.createFile(probe, Permissions.atCreation(probe, "rwx------"));
+            Files.createFile(probe, Permissions.creationAttributes(probe, "rwx------"));
             try {
                 // On a noexec mount, access(2) denies execution whatever the mode.
                 return !Permissions.arePosix(probe) || Files.isExecutable(probe);

@@ -22,7 +22,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
     private static final Path PROC = Path.of("/proc");
 
     /** Inspects all processes, and keeps the paths that contain some text. Blocking. */
-    public static OpenFiles containing(String text) {
+    public static OpenFiles scanFor(String text) {
         TreeSet<String> paths = new TreeSet<>();
         Consumer<String> found = path -> {
             if (path.contains(text)) {
@@ -83,7 +83,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
     }
 
     /** Whether a visible process uses this directory, or anything below it. Blocking. */
-    public boolean uses(Path directory) {
+    public boolean isInUse(Path directory) {
         try {
             String real = directory.toRealPath().toString();
             String next = paths.ceiling(real + "/");

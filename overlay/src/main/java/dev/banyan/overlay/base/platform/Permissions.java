@@ -41,8 +41,8 @@ public final class Permissions {
         return permissions.endsWith("---") && !arePosix(path) && hasView(path, "acl");
     }
 
-    /** The attributes with which to create a file or directory; the umask applies. Call {@link #confirm} before writing to it. */
-    public static FileAttribute<?>[] atCreation(Path path, String permissions) throws IOException {
+    /** The attributes with which to create a file or directory; the umask applies. Call {@link #removeInheritedAcl} before writing to it. */
+    public static FileAttribute<?>[] creationAttributes(Path path, String permissions) throws IOException {
         if (arePosix(path)) {
             return new FileAttribute<?>[] {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
@@ -53,8 +53,8 @@ public final class Permissions {
                 : new FileAttribute<?>[0];
     }
 
-    /** Removes the ACL entries that a new file may have inherited in addition to those of {@link #atCreation}. Does nothing where files have modes. */
-    public static void confirm(Path created, String permissions) throws IOException {
+    /** Removes the ACL entries that a new file may have inherited in addition to those of {@link #creationAttributes}. Does nothing where files have modes. */
+    public static void removeInheritedAcl(Path created, String permissions) throws IOException {
         if (needsAcl(created, permissions)) {
             OwnerOnlyAcl.apply(created);
         }
@@ -65,7 +65,7 @@ public final class Permissions {
         if (arePosix(path)) {
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
         } else {
-            confirm(path, permissions);
+            removeInheritedAcl(path, permissions);
         }
     }
 
@@ -76,15 +76,15 @@ public final class Permissions {
 
     /** Creates an empty file for this user alone. Fails if the name exists. */
     public static Path createPrivateFile(Path file) throws IOException {
-        confirm(Files.createFile(file, atCreation(file, PRIVATE_FILE)), PRIVATE_FILE);
+        removeInheritedAcl(Files.createFile(file, creationAttributes(file, PRIVATE_FILE)), PRIVATE_FILE);
         return file;
     }
 
     /** Creates a directory and its missing parents for this user alone, without syncing them. An existing directory keeps its permissions. */
     public static void createPrivateDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, atCreation(directory, PRIVATE_DIRECTORY));
-            confirm(directory, PRIVATE_DIRECTORY);
+            Files.createDirectories(directory, creationAttributes(directory, PRIVATE_DIRECTORY));
+            removeInheritedAcl(directory, PRIVATE_DIRECTORY);
         }
     }
 

@@ -30,7 +30,7 @@ public final class PrivateFile {
 
     private PrivateFile() {}
 
-    /** Opens or creates a file, and follows no link. An existing file may still need {@link #closeToOthers}. */
+    /** Opens or creates a file, and follows no link. An existing file may still need {@link #restrictToOwner}. */
     public static FileChannel open(Path path, AtomicFile.Opener opener) throws IOException {
         PosixFileAttributeView posix = posixView(path);
         if (posix == null) {
@@ -54,7 +54,7 @@ public final class PrivateFile {
      * Restricts an existing file to its owner before more is written to it. A partial copy may already have its final mode, or
      * come from a release that left it readable by all. The caller holds the file's lock.
      */
-    public static void closeToOthers(Path path) {
+    public static void restrictToOwner(Path path) {
         // A view with NOFOLLOW_LINKS would open and close the file, which releases this process's lock.
         PosixFileAttributeView posix = posixView(path);
         try {

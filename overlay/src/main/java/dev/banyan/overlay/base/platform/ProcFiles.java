@@ -9,13 +9,13 @@ import java.util.Optional;
 
 /** Reads Linux's {@code /proc}. Other systems have no such files, so every caller needs a fallback. All methods block. */
 public final class ProcFiles {
-    private static final boolean EXIST = OperatingSystem.current() == OperatingSystem.LINUX;
+    private static final boolean IS_AVAILABLE = OperatingSystem.current() == OperatingSystem.LINUX;
 
     private ProcFiles() {}
 
     /** The path of an entry such as {@code self/fd}, which need not exist; empty on other systems. */
     public static Optional<Path> path(String name) {
-        return EXIST ? Optional.of(Path.of("/proc", name)) : Optional.empty();
+        return IS_AVAILABLE ? Optional.of(Path.of("/proc", name)) : Optional.empty();
     }
 
     /** The content of a file such as {@code self/stat}, one character per byte; empty if it cannot be read. */

@@ -18,7 +18,7 @@ public final class RawNames {
     private static final char ASCII_MAX = 0x7F;
 
     /** Whether UTF-8 names can skip the slow conversion through a URI. Java on macOS would normalize them. */
-    private static final boolean KEEPS_UTF_8 =
+    private static final boolean JVM_PRESERVES_UTF_8 =
             NameRules.current().equals(new NameRules(OperatingSystem.LINUX, StandardCharsets.UTF_8));
 
     private RawNames() {}
@@ -87,7 +87,7 @@ public final class RawNames {
 
     /** Whether a name converts between text and bytes as UTF-8 without loss, so that no URI is needed. */
     private static boolean convertsLosslessly(String text) {
-        return !NAMES_ARE_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
+        return !NAMES_ARE_BYTES || (JVM_PRESERVES_UTF_8 && text.indexOf('\uFFFD') < 0);
     }
 
     /** The raw form of a text in UTF-8. */

@@ -38,37 +38,38 @@ public final class RootAccess {
     /** As root, throws if the path contains a symbolic link whose owner is neither root nor the owner of the link's target. */
     public static void refuseForeignLinks(Path path) throws IOException {
         if (isRoot()) {
-            resolve(path);
+            resolveTrustedLinks(path);
         }
     }
 
     /** Reads text in any Unicode encoding, subject to {@link #refuseForeignLinks}. */
     public static String read(Path file) throws IOException {
         byte[] bytes = readBytes(file);
-        return new String(bytes, TextFile.charset(bytes));
+        return new String(bytes, TextFile.detectCharset(bytes));
     }
 
     private static byte[] readBytes(Path file) throws IOException {
-        try (InputStream in =
-                isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
+        try (InputStream in = isRoot()
+                ? Channels.newInputStream(openResolved(resolveTrustedLinks(file)))
+                : Files.newInputStream(file)) {
             return in.readAllBytes();
         }
     }
 
     /** Appends text in the file's encoding and syncs it, subject to {@link #refuseForeignLinks}. Creates a missing file. */
     public static void append(Path file, String text) throws IOException {
-        Charset charset = Files.exists(file) ? TextFile.charset(readBytes(file)) : StandardCharsets.UTF_8;
+        Charset charset = Files.exists(file) ? TextFile.detectCharset(readBytes(file)) : StandardCharsets.UTF_8;
         OpenOption[] options = {
             StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND, StandardOpenOption.SYNC
         };
         try (OutputStream out = isRoot()
-                ? Channels.newOutputStream(openResolved(resolve(file), options))
+                ? Channels.newOutputStream(openResolved(resolveTrustedLinks(file), options))
                 : Files.newOutputStream(file, options)) {
             out.write(text.getBytes(charset));
         }
     }
 
-    /** Opens a result of {@link #resolve}, for reading by default. Fails if any part of the path has since become a link. */
+    /** Opens a result of {@link #resolveTrustedLinks}, for reading by default. Fails if any part of the path has since become a link. */
     static SeekableByteChannel openResolved(Path real, OpenOption... options) throws IOException {
         Set<OpenOption> all = new HashSet<>(List.of(options));
         all.add(LinkOption.NOFOLLOW_LINKS);
@@ -90,7 +91,8 @@ public final class RootAccess {
 
     /** Changes a file or directory that this process has just created, subject to {@link #refuseForeignLinks}. */
     static void change(Path created, Change change) throws IOException {
-        Path directory = resolve(Objects.requireNonNull(created.toAbsolutePath().getParent()));
+        Path directory = resolveTrustedLinks(
+                Objects.requireNonNull(created.toAbsolutePath().getParent()));
         Path real = directory.resolve(name(created));
         try (DirectoryStream<Path> parent = openParent(real)) {
             change.apply(
@@ -135,17 +137,17 @@ public final class RootAccess {
     }
 
     /** Resolves the symbolic links in a path, which need not exist. Throws as described for {@link #refuseForeignLinks}. */
-    static Path resolve(Path path) throws IOException {
+    static Path resolveTrustedLinks(Path path) throws IOException {
         Path absolute = path.toAbsolutePath();
         Path real = Objects.requireNonNull(absolute.getRoot());
         for (Path name : absolute) {
             Path next = real.resolve(name).normalize();
-            real = Files.isSymbolicLink(next) ? follow(next) : next;
+            real = Files.isSymbolicLink(next) ? followIfTrusted(next) : next;
         }
         return real;
     }
 
-    private static Path follow(Path link) throws IOException {
+    private static Path followIfTrusted(Path link) throws IOException {
         PosixFileAttributes linkAttributes = attributes(link);
         if (!linkAttributes.isSymbolicLink()) {
             return link;

@@ -18,7 +18,7 @@ public final class Scratch {
     private Scratch() {}
 
     /** Makes the existing state directory of a starting node the fallback. It replaces an earlier node's directory, which may have been removed. */
-    public static void offer(Path stateDirectory) {
+    public static void setFallback(Path stateDirectory) {
         fallback = stateDirectory.toAbsolutePath();
     }
 
@@ -54,16 +54,16 @@ public final class Scratch {
     /** Creates an empty file with a unique name, for this user alone. */
     public static Path createFile(Path directory, String prefix, String suffix) throws IOException {
         Path file = Files.createTempFile(
-                directory, prefix, suffix, Permissions.atCreation(directory, Permissions.PRIVATE_FILE));
-        Permissions.confirm(file, Permissions.PRIVATE_FILE);
+                directory, prefix, suffix, Permissions.creationAttributes(directory, Permissions.PRIVATE_FILE));
+        Permissions.removeInheritedAcl(file, Permissions.PRIVATE_FILE);
         return file;
     }
 
     /** Creates a directory with a unique name, for this user alone. */
     public static Path createDirectory(Path parent, String prefix) throws IOException {
         Path directory = Files.createTempDirectory(
-                parent, prefix, Permissions.atCreation(parent, Permissions.PRIVATE_DIRECTORY));
-        Permissions.confirm(directory, Permissions.PRIVATE_DIRECTORY);
+                parent, prefix, Permissions.creationAttributes(parent, Permissions.PRIVATE_DIRECTORY));
+        Permissions.removeInheritedAcl(directory, Permissions.PRIVATE_DIRECTORY);
         return directory;
     }
 

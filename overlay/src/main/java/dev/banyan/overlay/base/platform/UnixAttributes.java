@@ -13,39 +13,39 @@ public final class UnixAttributes {
     private UnixAttributes() {}
 
     /** Whether this path's file system has these fields. */
-    public static boolean exist(Path path) {
+    public static boolean areSupported(Path path) {
         return Permissions.hasView(path, "unix");
     }
 
     /** The owner's user ID, or {@link #ABSENT}. */
     public static int uid(Path path, LinkOption... options) throws IOException {
-        return exist(path) ? (int) Files.getAttribute(path, "unix:uid", options) : ABSENT;
+        return areSupported(path) ? (int) Files.getAttribute(path, "unix:uid", options) : ABSENT;
     }
 
     /** The group ID, or {@link #ABSENT}. */
     public static int gid(Path path) throws IOException {
-        return exist(path) ? (int) Files.getAttribute(path, "unix:gid") : ABSENT;
+        return areSupported(path) ? (int) Files.getAttribute(path, "unix:gid") : ABSENT;
     }
 
     /** The type and permission bits, or {@link #ABSENT}. */
     public static int mode(Path path) throws IOException {
-        return exist(path) ? (int) Files.getAttribute(path, "unix:mode") : ABSENT;
+        return areSupported(path) ? (int) Files.getAttribute(path, "unix:mode") : ABSENT;
     }
 
     /** The inode number, or 0. Follows links. */
     public static long inode(Path path) throws IOException {
-        return exist(path) ? (long) Files.getAttribute(path, "unix:ino") : 0;
+        return areSupported(path) ? (long) Files.getAttribute(path, "unix:ino") : 0;
     }
 
     /** The number of hard links, or 1. */
     public static int linkCount(Path path, LinkOption... options) throws IOException {
-        return exist(path) ? (int) Files.getAttribute(path, "unix:nlink", options) : 1;
+        return areSupported(path) ? (int) Files.getAttribute(path, "unix:nlink", options) : 1;
     }
 
     /** A value that is equal for the absolute paths of one file system: the device number, or else the drive. */
     public static Object device(Path path) {
         try {
-            return exist(path) ? Files.getAttribute(path, "unix:dev") : String.valueOf(path.getRoot());
+            return areSupported(path) ? Files.getAttribute(path, "unix:dev") : String.valueOf(path.getRoot());
         } catch (IOException e) {
             return String.valueOf(path.getRoot());
         }

@@ -20,7 +20,7 @@ public final class WindowsArguments {
     private WindowsArguments() {}
 
     /** The arguments as they were typed, given those of {@code main}. */
-    public static String[] ofProcess(String[] given) {
+    public static String[] asTyped(String[] given) {
         return Optional.ofNullable(System.getProperty(PROPERTY))
                 .map(System::getenv)
                 .flatMap(line -> recover(line, Encodings.ofArguments(System.getProperties())))

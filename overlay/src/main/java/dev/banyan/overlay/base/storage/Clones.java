@@ -21,13 +21,13 @@ public final class Clones {
     /** The file system types on which cloning is attempted. */
     private static final Set<String> TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
 
-    /** Caches the result of {@link #mayWorkIn}, with one entry per mounted file system. */
+    /** Caches the result of {@link #mayBeSupportedIn}, with one entry per mounted file system. */
     private static final Map<Object, Boolean> SUPPORTED = new ConcurrentHashMap<>();
 
     private Clones() {}
 
     /** Whether the file system of a directory may support clones. */
-    public static boolean mayWorkIn(Path directory) {
+    public static boolean mayBeSupportedIn(Path directory) {
         return SUPPORTED.computeIfAbsent(FileSystemSpace.idOf(directory), id -> {
             try {
                 return TYPES.contains(Files.getFileStore(directory).type());
@@ -44,7 +44,7 @@ public final class Clones {
      *
      * @param directory must exist, and be private to the caller
      */
-    public static void into(Path directory, List<Path> files) {
+    public static void cloneInto(Path directory, List<Path> files) {
         SystemCommand.run(
                 List.of("cp", "--reflink=always", "--no-dereference", "--target-directory=.", "--"),
                 files.stream().map(file -> file.toAbsolutePath().toString()).toList(),

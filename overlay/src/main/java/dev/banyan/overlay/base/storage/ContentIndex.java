@@ -55,7 +55,7 @@ public final class ContentIndex {
      * @param hex may come from another member; nothing is found unless it has 64 lower-case hexadecimal digits
      * @param withReadOnly whether to include {@link StorageArea#readOnlyWithDigest}
      */
-    public List<Path> readable(String hex, boolean withReadOnly) {
+    public List<Path> readableNamedByDigest(String hex, boolean withReadOnly) {
         return areas.stream()
                 .filter(area -> HEX.matcher(hex).matches())
                 .flatMap(area -> Stream.concat(

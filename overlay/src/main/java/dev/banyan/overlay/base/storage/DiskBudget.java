@@ -28,15 +28,15 @@ public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
 
     /** A {@link NoSpaceException} names this many of the largest {@link StorageUsage} entries. */
-    private static final int NAMED_MAX = 2;
+    private static final int REPORTED_ENTRIES_MAX = 2;
 
     /** An eviction frees an extra 1/16 of the reserve, so that not every small download needs an eviction. */
-    private static final int HEADROOM_DIVISOR = 16;
+    private static final int RESERVE_HEADROOM_DIVISOR = 16;
 
     private static final int LIMIT_HEADROOM_DIVISOR = 256;
 
     /** For this long after the content was measured, claims that fit below the limit are granted without measuring it again. */
-    private static final long COUNT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long MEASUREMENT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int CLOSING_POLLS_MAX = 200;
     private static final long CLOSING_POLL_NANOS = Duration.ofMillis(10).toNanos();
@@ -46,25 +46,25 @@ public final class DiskBudget {
     private final ContentIndex index = new ContentIndex(areas);
 
     /** The open claims, by file. Their number is bounded by the number of transfers and downloads. */
-    private final Map<Path, Claim> claims = new ConcurrentHashMap<>();
+    private final Map<Path, SpaceClaim> claims = new ConcurrentHashMap<>();
 
     /** Held while content is counted or evicted, which takes long. Must be acquired before the budget's own monitor. */
     private final Object evictionLock = new Object();
 
     /** The room below the limit when the content was last measured, less what has been granted since. Guarded by this object. */
-    private long belowLimitBytes;
+    private long bytesLeftBelowLimit;
 
-    private long countedNanos;
+    private long measuredAtNanos;
 
     /** Guarded by {@link #evictionLock}. */
-    private boolean hasCounted;
+    private boolean hasMeasuredContent;
 
     public DiskBudget(StorageSettings settings) {
         this.settings = settings;
     }
 
     /** A budget that only refuses content which exceeds the free space. */
-    public static DiskBudget plain() {
+    public static DiskBudget withoutLimits() {
         return new DiskBudget(StorageSettings.NONE);
     }
 
@@ -73,7 +73,7 @@ public final class DiskBudget {
     }
 
     /** Adds a feature's data, for the life of the node. Does not block. */
-    public void add(StorageArea area) {
+    public void addArea(StorageArea area) {
         areas.add(area);
     }
 
@@ -87,13 +87,13 @@ public final class DiskBudget {
      *
      * @param name describes the content in error messages
      */
-    public Claim claim(Path file, String name) {
-        return Optional.ofNullable(claims.get(file)).orElseGet(() -> new Claim(this, file, name));
+    public SpaceClaim claim(Path file, String name) {
+        return Optional.ofNullable(claims.get(file)).orElseGet(() -> new SpaceClaim(this, file, name));
     }
 
     /** Claims space for content that is not worth an eviction. Empty if it does not fit. */
-    public Optional<Claim> claimIfFree(Path file, long bytes) {
-        Claim claim = claim(file, "");
+    public Optional<SpaceClaim> claimIfFree(Path file, long bytes) {
+        SpaceClaim claim = claim(file, "");
         try {
             grant(claim, bytes, false);
             return Optional.of(claim);
@@ -107,7 +107,7 @@ public final class DiskBudget {
         claims.remove(file);
     }
 
-    void release(Claim claim) {
+    void release(SpaceClaim claim) {
         claims.remove(claim.file, claim);
     }
 
@@ -116,7 +116,7 @@ public final class DiskBudget {
         return spareBytes(FileSystemSpace.of(directory), claim -> true);
     }
 
-    private long spareBytes(FileSystemSpace space, Predicate<Claim> countedClaims) {
+    private long spareBytes(FileSystemSpace space, Predicate<SpaceClaim> countedClaims) {
         if (space.freeBytes().isEmpty()) {
             return Long.MAX_VALUE / 2;
         }
@@ -125,50 +125,50 @@ public final class DiskBudget {
                 - claimedBytes(countedClaims.and(claim -> claim.fileSystem.equals(space.id())));
     }
 
-    private long claimedBytes(Predicate<Claim> countedClaims) {
+    private long claimedBytes(Predicate<SpaceClaim> countedClaims) {
         return claims.values().stream()
                 .filter(countedClaims)
-                .mapToLong(Claim::remainingBytes)
+                .mapToLong(SpaceClaim::remainingBytes)
                 .sum();
     }
 
-    private static Predicate<Claim> otherThan(Claim own) {
+    private static Predicate<SpaceClaim> otherThan(SpaceClaim own) {
         return claim -> !claim.file.equals(own.file);
     }
 
-    void grant(Claim claim, long bytes, boolean mayEvict) throws NoSpaceException {
+    void grant(SpaceClaim claim, long bytes, boolean mayEvict) throws NoSpaceException {
         if (tryGrant(claim, bytes)) {
             return;
         }
         synchronized (evictionLock) {
             // Record the claim first, so that other writers do not take the space that is evicted for this claim.
             long before = claims.containsKey(claim.file) ? claim.remainingBytes() : 0;
-            record(claim, bytes);
+            recordClaim(claim, bytes);
             try {
                 // Check the limit first, so that nothing is evicted for content that the limit refuses.
                 enforceLimit(claim, bytes, mayEvict);
                 makeRoom(claim, bytes, otherThan(claim), mayEvict);
             } catch (NoSpaceException e) {
-                record(claim, before);
+                recordClaim(claim, before);
                 throw e;
             }
         }
     }
 
-    private synchronized boolean tryGrant(Claim claim, long bytes) {
+    private synchronized boolean tryGrant(SpaceClaim claim, long bytes) {
         long moreBytes = bytes - (claims.containsKey(claim.file) ? claim.remainingBytes() : 0);
         boolean isBelowLimit = settings.limitBytes() == 0
-                || (moreBytes <= belowLimitBytes && System.nanoTime() - countedNanos < COUNT_VALID_NANOS);
+                || (moreBytes <= bytesLeftBelowLimit && System.nanoTime() - measuredAtNanos < MEASUREMENT_VALID_NANOS);
         if (moreBytes > 0
                 && !(isBelowLimit && bytes <= spareBytes(FileSystemSpace.of(claim.directory), otherThan(claim)))) {
             return false;
         }
-        belowLimitBytes -= Math.max(0, moreBytes);
-        record(claim, bytes);
+        bytesLeftBelowLimit -= Math.max(0, moreBytes);
+        recordClaim(claim, bytes);
         return true;
     }
 
-    private synchronized void record(Claim claim, long bytes) {
+    private synchronized void recordClaim(SpaceClaim claim, long bytes) {
         claim.setRemainingBytes(bytes);
         if (bytes > 0) {
             claims.put(claim.file, claim);
@@ -178,7 +178,7 @@ public final class DiskBudget {
     }
 
     /** Evicts if another program has taken so much space that a claim's next bytes would breach the reserve. Throws if that is not enough. */
-    void protectReserve(Claim claim, long bytes) throws NoSpaceException {
+    void protectReserve(SpaceClaim claim, long bytes) throws NoSpaceException {
         if (spareBytes(FileSystemSpace.of(claim.directory), other -> false) < bytes) {
             synchronized (evictionLock) {
                 makeRoom(claim, bytes, other -> false, true);
@@ -186,7 +186,7 @@ public final class DiskBudget {
         }
     }
 
-    private void makeRoom(Claim claim, long bytes, Predicate<Claim> countedClaims, boolean mayEvict)
+    private void makeRoom(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims, boolean mayEvict)
             throws NoSpaceException {
         FileSystemSpace before = FileSystemSpace.of(claim.directory);
         long spareBefore = spareBytes(before, countedClaims);
@@ -202,10 +202,10 @@ public final class DiskBudget {
             return Math.max(
                     measured, Math.min(measured + eviction.delayedBytes(), spareBefore + eviction.freedBytes()));
         };
-        if (spare.getAsLong() + eviction.possibleBytes() >= bytes) {
-            long wanted = bytes + settings.reserveOf(before.sizeBytes()) / HEADROOM_DIVISOR;
+        if (spare.getAsLong() + eviction.freeableBytes() >= bytes) {
+            long wanted = bytes + settings.reserveOf(before.sizeBytes()) / RESERVE_HEADROOM_DIVISOR;
             evict(eviction, () -> spare.getAsLong() < wanted, "to make room for " + claim.name);
-            awaitClosing(() -> spareBytes(FileSystemSpace.of(claim.directory), countedClaims)
+            awaitDelayedSpace(() -> spareBytes(FileSystemSpace.of(claim.directory), countedClaims)
                     < Math.min(bytes, spare.getAsLong()));
         }
         if (spare.getAsLong() < bytes) {
@@ -214,21 +214,21 @@ public final class DiskBudget {
     }
 
     /** Waits up to 2 s for evicted space. A cache entry occupies its space until the transfer that offers it closes the file. */
-    private static void awaitClosing(BooleanSupplier isPending) {
+    private static void awaitDelayedSpace(BooleanSupplier isPending) {
         for (int poll = 0; poll < CLOSING_POLLS_MAX && isPending.getAsBoolean(); poll++) {
             LockSupport.parkNanos(CLOSING_POLL_NANOS);
         }
     }
 
     /** Fails unless content would fit, if necessary after an eviction. Evicts and claims nothing. */
-    public void check(Path directory, String name, long bytes) throws NoSpaceException {
+    public void checkFits(Path directory, String name, long bytes) throws NoSpaceException {
         long missing = bytes - spareBytes(directory);
         if (bytes > 0
                 && missing > 0
                 && new Eviction(itemsOn(FileSystemSpace.idOf(directory)).filter(StoredItem::isEvictable))
-                                .possibleBytes()
+                                .freeableBytes()
                         < missing) {
-            throw diskFull(new Claim(this, directory.resolve("."), name), bytes, claim -> true);
+            throw diskFull(new SpaceClaim(this, directory.resolve("."), name), bytes, claim -> true);
         }
         if (bytes > 0 && settings.limitBytes() > 0) {
             List<StoredItem> content = content();
@@ -242,22 +242,22 @@ public final class DiskBudget {
     }
 
     /** Keeps the message short, because a member's transfer result carries at most 200 characters. */
-    private NoSpaceException diskFull(Claim claim, long bytes, Predicate<Claim> countedClaims) {
+    private NoSpaceException diskFull(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
-        return new NoSpaceException("disk full: " + claim.name + " needs " + text(bytes) + ", but "
-                + text(Math.max(0, spareBytes(space, countedClaims))) + " are available"
-                + (reserveBytes == 0 ? "" : " (reserve " + text(reserveBytes) + ")")
+        return new NoSpaceException("disk full: " + claim.name + " needs " + formatSize(bytes) + ", but "
+                + formatSize(Math.max(0, spareBytes(space, countedClaims))) + " are available"
+                + (reserveBytes == 0 ? "" : " (reserve " + formatSize(reserveBytes) + ")")
                 + usage(itemsOn(space.id()).toList()));
     }
 
     private NoSpaceException overLimit(String name, long bytes, List<StoredItem> content) {
-        return new NoSpaceException("disk full: " + name + " needs " + text(bytes) + ", but banyan.storage.limit is "
-                + text(settings.limitBytes()) + usage(content));
+        return new NoSpaceException("disk full: " + name + " needs " + formatSize(bytes)
+                + ", but banyan.storage.limit is " + formatSize(settings.limitBytes()) + usage(content));
     }
 
     /** Evicts the unprotected versions, images and partial copies, because inodes or a quota may have run out despite free space. */
-    void evictAfterFailedWrite(Claim claim) {
+    void evictAfterFailedWrite(SpaceClaim claim) {
         synchronized (evictionLock) {
             Set<StorageKind> kinds = Set.of(StorageKind.VERSION, StorageKind.IMAGE, StorageKind.PARTIAL);
             evict(
@@ -267,7 +267,7 @@ public final class DiskBudget {
         }
     }
 
-    private void enforceLimit(Claim claim, long bytes, boolean mayEvict) throws NoSpaceException {
+    private void enforceLimit(SpaceClaim claim, long bytes, boolean mayEvict) throws NoSpaceException {
         if (settings.limitBytes() == 0) {
             return;
         }
@@ -287,17 +287,17 @@ public final class DiskBudget {
     /** Evicts if permitted and necessary, and returns whether the content plus {@code moreBytes} is then within the limit. */
     private boolean evictBeyondLimit(
             List<StoredItem> content, long moreBytes, boolean mayEvict, boolean evenIfInsufficient) {
-        Footprints sizes = new Footprints(content);
+        ItemSizes sizes = new ItemSizes(content);
         long excess = content.stream().mapToLong(sizes::bytes).sum() + moreBytes - settings.limitBytes();
         Eviction eviction = new Eviction(content.stream().filter(item -> excess > 0 && mayEvict && item.isEvictable()));
-        if (evenIfInsufficient || eviction.possibleBytes() >= excess) {
+        if (evenIfInsufficient || eviction.freeableBytes() >= excess) {
             long wanted = excess + settings.limitBytes() / LIMIT_HEADROOM_DIVISOR;
             evict(eviction, () -> eviction.freedBytes() < wanted, "to stay within banyan.storage.limit");
         }
-        hasCounted = true;
+        hasMeasuredContent = true;
         synchronized (this) {
-            belowLimitBytes = eviction.freedBytes() - excess;
-            countedNanos = System.nanoTime();
+            bytesLeftBelowLimit = eviction.freedBytes() - excess;
+            measuredAtNanos = System.nanoTime();
         }
         return eviction.freedBytes() >= excess;
     }
@@ -308,7 +308,7 @@ public final class DiskBudget {
         if (done.count() > 0) {
             LOG.info(
                     "evicted {} {}: {} items of kind {}",
-                    text(done.freedBytes()),
+                    formatSize(done.freedBytes()),
                     purpose,
                     done.count(),
                     done.removed().stream()
@@ -340,7 +340,7 @@ public final class DiskBudget {
     /** Evicts down to the limit, which may have been lowered since the node last ran. Does nothing once the limit has been enforced. */
     public void restoreLimit() {
         synchronized (evictionLock) {
-            if (settings.limitBytes() > 0 && !hasCounted) {
+            if (settings.limitBytes() > 0 && !hasMeasuredContent) {
                 evictBeyondLimit(content(), claimedBytes(claim -> true), true, true);
             }
         }
@@ -396,15 +396,16 @@ public final class DiskBudget {
         String largest = total == 0
                 ? ""
                 : entries.stream()
-                        .limit(NAMED_MAX)
-                        .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + text(entry.bytes()))
-                        .collect(Collectors.joining(", ", NoSpaceException.USAGE + text(total) + " (", ")"));
+                        .limit(REPORTED_ENTRIES_MAX)
+                        .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + formatSize(entry.bytes()))
+                        .collect(Collectors.joining(
+                                ", ", NoSpaceException.USAGE_PREFIX + formatSize(total) + " (", ")"));
         boolean imagesLead = total > 0 && entries.get(0).kind().equals(StorageKind.IMAGE.text());
         return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
     }
 
     /** Formats a size for a message, in decimal units. */
-    public static String text(long bytes) {
+    public static String formatSize(long bytes) {
         int power = (String.valueOf(bytes).length() - 1) / 3;
         return power == 0
                 ? bytes + " bytes"

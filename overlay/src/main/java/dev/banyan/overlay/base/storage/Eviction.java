@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class Eviction {
     private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
 
-    private final Footprints sizes;
+    private final ItemSizes sizes;
     private final Iterator<StoredItem> remaining;
     private final List<PruneReport.Item> removed = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
@@ -23,7 +23,7 @@ final class Eviction {
 
     /** @param candidates the items to consider; protected ones are skipped */
     Eviction(Stream<StoredItem> candidates) {
-        this.sizes = new Footprints(candidates
+        this.sizes = new ItemSizes(candidates
                 .filter(item -> item.removal().isPresent())
                 .sorted(Comparator.comparing(StoredItem::kind).thenComparing(StoredItem::lastUse))
                 .toList());
@@ -31,7 +31,7 @@ final class Eviction {
     }
 
     /** The space that removing all candidates would free. */
-    long possibleBytes() {
+    long freeableBytes() {
         return sizes.items().stream().mapToLong(sizes::freedBytes).sum();
     }
 

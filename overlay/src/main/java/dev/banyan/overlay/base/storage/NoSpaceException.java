@@ -8,10 +8,10 @@ public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** Precedes the names of the largest content in a message. */
-    static final String USAGE = "; Banyan uses ";
+    static final String USAGE_PREFIX = "; Banyan uses ";
 
     /** Matches the usage report in a message. The match ends at "; see" or, if the message was truncated, at the end of the text or of a JSON string. */
-    private static final Pattern USAGE_PART = Pattern.compile(USAGE + "\\d(?:(?!; see ')[^\"\\\\]|\\\\.)*+");
+    private static final Pattern USAGE_PART = Pattern.compile(USAGE_PREFIX + "\\d(?:(?!; see ')[^\"\\\\]|\\\\.)*+");
 
     /**
      * Removes the usage report, which names unrelated content, from all such messages in a text or JSON document. This works on text

@@ -25,7 +25,7 @@ public record StorageSettings(OptionalLong reserveBytes, long limitBytes, List<S
         List<String> discarded = storage.texts("discard", DISCARDED_DEFAULT);
         for (String name : discarded) {
             if (name.isEmpty() || name.contains("/") || name.contains("*")) {
-                throw storage.bad(
+                throw storage.invalid(
                         "discard", "must be names without '/' or '*', such as node_modules, was '" + name + "'");
             }
         }

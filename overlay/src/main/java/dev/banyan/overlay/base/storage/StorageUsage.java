@@ -85,7 +85,7 @@ public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<E
     /** Sums items by kind and name, the largest first. Walks all their files. */
     static List<Entry> entriesOf(List<StoredItem> items) {
         // Protected items first, so that the files which they share with others do not count as evictable.
-        Footprints sizes = new Footprints(items.stream()
+        ItemSizes sizes = new ItemSizes(items.stream()
                 .sorted(Comparator.comparing(StoredItem::isEvictable)
                         .thenComparing(StoredItem::kind)
                         .thenComparing(StoredItem::name))

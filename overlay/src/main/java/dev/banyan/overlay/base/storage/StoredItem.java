@@ -23,7 +23,7 @@ public record StoredItem(StorageKind kind, String name, List<Path> paths, Instan
     }
 
     /** An item that is never removed. */
-    public static StoredItem kept(StorageKind kind, String name, List<Path> paths) {
+    public static StoredItem protectedItem(StorageKind kind, String name, List<Path> paths) {
         return new StoredItem(kind, name, paths, Instant.EPOCH, Optional.empty());
     }
 

@@ -11,12 +11,12 @@ public final class ProgramOutput {
     private ProgramOutput() {}
 
     /** Returns {@link #LOG_HEADING} and the lines after it, which {@link #inOneLine} omits; empty if there is no heading. */
-    public static List<String> log(List<String> lines) {
+    public static List<String> failureLog(List<String> lines) {
         return lines.stream().dropWhile(line -> !line.equals(LOG_HEADING)).toList();
     }
 
     /** Appends the lines of the failed program to the description of its failure, if it has printed any. */
-    public static String after(String failure, List<String> lines) {
+    public static String appendTo(String failure, List<String> lines) {
         String output = inOneLine(lines);
         return output.isEmpty() ? failure : failure + ": " + output;
     }

@@ -34,7 +34,7 @@ public final class WarningBackoff {
     }
 
     /** Records an occurrence at a monotonic time, and returns whether to log it. */
-    public boolean takeDue(long nowNanos) {
+    public boolean shouldLog(long nowNanos) {
         boolean isFirst = !hasOccurred || nowNanos - occurredNanos >= INTERVAL_MAX_NANOS;
         hasOccurred = true;
         occurredNanos = nowNanos;

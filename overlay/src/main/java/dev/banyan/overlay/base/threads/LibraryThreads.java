@@ -37,7 +37,7 @@ public final class LibraryThreads {
     /** The threads in {@link #awaitEnd}, which must not wait for each other. */
     private static final Set<Thread> WAITING = new HashSet<>();
 
-    private static int nodes;
+    private static int runningNodes;
     private static boolean allNodesStopped;
 
     private LibraryThreads() {}
@@ -64,7 +64,7 @@ public final class LibraryThreads {
     }
 
     /** Makes the idle threads of a pool end with the last node, and returns the pool. For pools that are never shut down, and whose threads all time out. */
-    public static ThreadPoolExecutor drainedWithLastNode(ThreadPoolExecutor pool) {
+    public static ThreadPoolExecutor endThreadsWithLastNode(ThreadPoolExecutor pool) {
         synchronized (LOCK) {
             POOLS.put(pool, pool.getKeepAliveTime(TimeUnit.NANOSECONDS));
             if (allNodesStopped) {
@@ -77,7 +77,7 @@ public final class LibraryThreads {
     /** Registers a node. Must be called before the node starts its first thread. Never waits for a node that is stopping. */
     public static void nodeStarting() {
         synchronized (LOCK) {
-            nodes++;
+            runningNodes++;
             setAllNodesStopped(false);
         }
     }
@@ -85,8 +85,8 @@ public final class LibraryThreads {
     /** Reverts one {@link #nodeStarting}, after the node has shut down its own threads or has failed to start. */
     public static void nodeStopped() {
         synchronized (LOCK) {
-            nodes--;
-            setAllNodesStopped(nodes == 0);
+            runningNodes--;
+            setAllNodesStopped(runningNodes == 0);
         }
     }
 
@@ -104,7 +104,7 @@ public final class LibraryThreads {
             WAITING.add(Thread.currentThread());
         }
         try {
-            List<Thread> blocked = joinWhileThreadsEnd();
+            List<Thread> blocked = joinUntilStalled();
             if (!blocked.isEmpty()) {
                 LoggerFactory.getLogger(LibraryThreads.class)
                         .info(
@@ -120,7 +120,7 @@ public final class LibraryThreads {
         }
     }
 
-    private static List<Thread> joinWhileThreadsEnd() throws InterruptedException {
+    private static List<Thread> joinUntilStalled() throws InterruptedException {
         int fewest = Integer.MAX_VALUE;
         long deadlineNanos = 0;
         for (List<Thread> left = remaining(); !left.isEmpty(); left = remaining()) {
@@ -137,7 +137,7 @@ public final class LibraryThreads {
 
     private static List<Thread> remaining() {
         synchronized (LOCK) {
-            return nodes > 0
+            return runningNodes > 0
                     ? List.of()
                     : THREADS.stream()
                             .filter(thread -> thread.isAlive() && !WAITING.contains(thread))

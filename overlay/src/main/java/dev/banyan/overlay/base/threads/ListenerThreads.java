@@ -10,7 +10,7 @@ public final class ListenerThreads {
     private static final int IDLE_SECONDS = 10;
 
     /** Starts a thread whenever all are busy, because a listener may wait for another listener. Each subscription or publisher uses at most one thread. */
-    public static final Executor POOL = LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
+    public static final Executor POOL = LibraryThreads.endThreadsWithLastNode(new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,

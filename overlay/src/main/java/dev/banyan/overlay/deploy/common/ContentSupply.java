@@ -53,25 +53,25 @@ public final class ContentSupply {
     private final Function<DeployMessages.Want, SupplyPlan.Demand> demand;
     private final Questions<DeployMessages.Want, SupplyPlan.Holding> holdingQuery;
     private final Questions<DeployMessages.SendRequest, String> sendQuery;
-    private final Set<String> planning = ConcurrentHashMap.newKeySet();
+    private final Set<String> suppliesBeingPlanned = ConcurrentHashMap.newKeySet();
 
     /** The name of each transfer in progress. A name occurs several times if the version is sent in several transfers. */
-    private final Queue<String> sending = new ConcurrentLinkedQueue<>();
+    private final Queue<String> suppliesBeingSent = new ConcurrentLinkedQueue<>();
 
     /** @param demand returns this member's need for a version; must not block */
     public ContentSupply(
             DeployContext context, QueryService queries, Function<DeployMessages.Want, SupplyPlan.Demand> demand) {
         this.context = context;
         this.demand = demand;
-        this.holdingQuery =
-                queries.reserved(QueryService.RESERVED + "deploy-holding", DeployMessages.WANT, DeployMessages.HOLDING);
-        this.sendQuery = queries.reserved(
-                QueryService.RESERVED + "deploy-order", DeployMessages.SEND_REQUEST, TopicCodec.text());
-        holdingQuery.answer(this::holding);
+        this.holdingQuery = queries.reservedQuestions(
+                QueryService.RESERVED_PREFIX + "deploy-holding", DeployMessages.WANT, DeployMessages.HOLDING);
+        this.sendQuery = queries.reservedQuestions(
+                QueryService.RESERVED_PREFIX + "deploy-order", DeployMessages.SEND_REQUEST, TopicCodec.text());
+        holdingQuery.answer(this::ownHolding);
         sendQuery.answer(this::send);
     }
 
-    SupplyPlan.Need need(DeployMessages.Want want) {
+    SupplyPlan.Need ownNeed(DeployMessages.Want want) {
         return demand.apply(want).need();
     }
 
@@ -81,29 +81,30 @@ public final class ContentSupply {
     }
 
     /** On the root, plans the transfers of a version that a member has requested. Does not block. */
-    public void wanted(DeployMessages.Want want) {
-        String key = want.supplyName();
-        if (planning.size() < VERSIONS_MAX && planning.add(key)) {
-            var unused = gather(want, 1)
+    public void planTransfers(DeployMessages.Want want) {
+        String supplyKey = want.supplyName();
+        if (suppliesBeingPlanned.size() < VERSIONS_MAX && suppliesBeingPlanned.add(supplyKey)) {
+            var unused = locateUntilDecided(want, 1)
                     .thenCompose(members -> assignHolders(want, members))
-                    .thenCompose(sent -> context.thread().call(BATCH_DELAY, () -> key))
+                    .thenCompose(sent -> context.thread().call(BATCH_DELAY, () -> supplyKey))
                     .whenComplete((done, failure) -> {
-                        planning.remove(key);
+                        suppliesBeingPlanned.remove(supplyKey);
                         if (failure != null) {
-                            LOG.debug("cannot plan the transfer of {}; the members ask again", key, failure);
+                            LOG.debug("cannot plan the transfer of {}; the members ask again", supplyKey, failure);
                         }
                     });
         }
     }
 
-    private CompletableFuture<SortedMap<String, SupplyPlan.Holding>> gather(DeployMessages.Want want, int round) {
+    private CompletableFuture<SortedMap<String, SupplyPlan.Holding>> locateUntilDecided(
+            DeployMessages.Want want, int round) {
         return context.thread()
                 .call(BATCH_DELAY, () -> locate(want))
                 .thenCompose(members -> members)
                 .thenCompose(members -> round < ROUNDS_MAX
                                 && members.values().stream()
                                         .anyMatch(member -> member.demand().need() == SupplyPlan.Need.UNDECIDED)
-                        ? gather(want, round + 1)
+                        ? locateUntilDecided(want, round + 1)
                         : CompletableFuture.completedFuture(members));
     }
 
@@ -130,14 +131,14 @@ public final class ContentSupply {
         return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
     }
 
-    private SupplyPlan.Holding holding(DeployMessages.Want want) {
-        DeployedName versions = context.versionsOf(want.name()).orElse(null);
+    private SupplyPlan.Holding ownHolding(DeployMessages.Want want) {
+        DeployedVersions versions = context.versionsOf(want.name()).orElse(null);
         try {
             boolean isOffered =
                     want.purpose() == DeployMessages.Purpose.LOOKUP || isRecorded(want.name(), want.content());
             return new SupplyPlan.Holding(
-                    isOffered && versions != null && versions.holds(DeployedName.idOf(want.content())),
-                    sending.contains(want.supplyName()),
+                    isOffered && versions != null && versions.hasUnmodifiedCopy(DeployedVersions.idOf(want.content())),
+                    suppliesBeingSent.contains(want.supplyName()),
                     demand.apply(want));
         } catch (IOException e) {
             throw new OverlayException("cannot read the versions of " + want.name() + ": " + e.getMessage(), e);
@@ -146,20 +147,20 @@ public final class ContentSupply {
 
     /** Starts the requested transfer and returns its ID; empty if the request is declined. */
     private String send(DeployMessages.SendRequest request) {
-        VersionId id = DeployedName.idOf(request.content());
-        String key = DeployedName.supplyName(request.name(), request.content());
+        VersionId id = DeployedVersions.idOf(request.content());
+        String supplyKey = DeployedVersions.supplyName(request.name(), request.content());
         List<String> recipients = context.host().members().stream()
                 .filter(member -> !member.equals(context.self())
                         && request.recipients().contains(request.content().version(), member))
                 .toList();
-        DeployedName versions = context.versionsOf(request.name()).orElse(null);
+        DeployedVersions versions = context.versionsOf(request.name()).orElse(null);
         // Small versions have additional slots, so that they do not wait for large ones.
         boolean isSmall = request.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
         // Any member can forge a request, so supply only recorded versions, never a directory that was merely sent to
         // this member.
         if (versions == null
                 || recipients.isEmpty()
-                || sending.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)
+                || suppliesBeingSent.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)
                 || !isRecorded(request.name(), request.content())) {
             return "";
         }
@@ -169,15 +170,16 @@ public final class ContentSupply {
             if (version == null) {
                 return "";
             }
-            Transfer transfer = context.host().sender().supply(key, version, versions.path(), recipients);
-            sending.add(key);
+            Transfer transfer =
+                    context.host().sender().sendStoredVersion(supplyKey, version, versions.path(), recipients);
+            suppliesBeingSent.add(supplyKey);
             transfer.completion().whenComplete((result, failure) -> {
                 if (failure != null
                         || result.missing().stream()
                                 .anyMatch(member -> member.outcome() == MemberResult.Outcome.FAILED)) {
                     verify(versions, id);
                 }
-                sending.remove(key);
+                suppliesBeingSent.remove(supplyKey);
             });
             return transfer.id();
         } catch (IOException | OverlayException e) {
@@ -194,12 +196,13 @@ public final class ContentSupply {
             return context.images().trusted().of(repository).stream()
                     .anyMatch(image -> image.content().version().equals(content.version()));
         }
-        return !StoredImages.isName(name)
-                && context.trusted(name).values().stream().anyMatch(ledger -> ledger.mentions(content.version()));
+        return !StoredImages.isRepositoryName(name)
+                && context.trusted(name).values().stream()
+                        .anyMatch(ledger -> ledger.mentionsVersion(content.version()));
     }
 
     /** Verifies the copy after a failed transfer, so that a modified copy is no longer offered. */
-    private void verify(DeployedName versions, VersionId id) {
+    private void verify(DeployedVersions versions, VersionId id) {
         try {
             if (!context.thread().isStopped()) {
                 versions.verify(id);

@@ -27,7 +27,7 @@ public record DeployContext(
         ReceiveStorage storage,
         Optional<Path> ownStore,
         DeployThread thread) {
-    public DeployContext on(DeployThread other) {
+    public DeployContext withThread(DeployThread other) {
         return new DeployContext(host, records, storage, ownStore, other);
     }
 
@@ -44,11 +44,11 @@ public record DeployContext(
     }
 
     /** The name under which the images of a repository are stored as versions. */
-    public String imageName(String repository) {
+    public String storedImageName(String repository) {
         return StoredImages.name(group(), repository);
     }
 
-    public long imageRevision(String author) {
+    public long imageRecordRevision(String author) {
         return records.images().revision(group(), author);
     }
 
@@ -61,8 +61,8 @@ public record DeployContext(
         return storage.directory().or(() -> ownStore);
     }
 
-    public Optional<DeployedName> versionsOf(String name) {
-        return directory().map(directory -> new DeployedName(storage.directories(), directory, name));
+    public Optional<DeployedVersions> versionsOf(String name) {
+        return directory().map(directory -> new DeployedVersions(storage.directories(), directory, name));
     }
 
     public ImageRecords.View images() {
@@ -74,7 +74,7 @@ public record DeployContext(
         Map<Application.Image, DeploymentKey> needed = new HashMap<>();
         for (DeploymentKey key : records.trustedKeys(host.group())) {
             trusted(key)
-                    .retained()
+                    .retainedVersions()
                     .forEach(
                             version -> version.application().images().forEach(image -> needed.putIfAbsent(image, key)));
         }
@@ -83,18 +83,18 @@ public record DeployContext(
 
     /** The trusted ledgers of a name, by environment. */
     public SortedMap<String, Ledger> trusted(String name) {
-        return records.trusted(host.group(), name);
+        return records.trustedLedgers(host.group(), name);
     }
 
     public Ledger trusted(DeploymentKey key) {
         return trusted(key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
     }
 
-    public Ledger displayed(DeploymentKey key) {
+    public Ledger displayedLedger(DeploymentKey key) {
         Ledger trusted = trusted(key);
         return trusted.head().isPresent()
                 ? trusted
-                : records.displayed(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+                : records.displayedLedgers(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
     }
 
     /** Whether labels meet a selector in the form of {@link Intent#selector}. */

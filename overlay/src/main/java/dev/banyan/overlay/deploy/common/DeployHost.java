@@ -30,10 +30,10 @@ public interface DeployHost {
     Set<String> members();
 
     /** The names of the members that have recently failed or been cut off. */
-    List<String> vanished();
+    List<String> vanishedMembers();
 
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
-    List<String> unreachable();
+    List<String> unreachableMembers();
 
     /** The sites, by member. */
     Map<String, String> sites();
@@ -48,5 +48,5 @@ public interface DeployHost {
     FileChannel temporaryFile(String name);
 
     /** The bytes that compression, reuse and patches saved this member in the last transfer of this name; empty if none is remembered. */
-    Optional<SavedBytes> saved(String transferName);
+    Optional<SavedBytes> savedBytes(String transferName);
 }

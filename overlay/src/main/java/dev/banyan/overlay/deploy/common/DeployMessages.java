@@ -53,7 +53,7 @@ public final class DeployMessages {
             this(key, author, selector, verify, scope, Optional.empty());
         }
 
-        public Probe from(String other) {
+        public Probe withAuthor(String other) {
             return new Probe(key, other, selector, verify, scope, position);
         }
     }
@@ -76,7 +76,7 @@ public final class DeployMessages {
 
         /** Drops the hooks and images from the content, because a supply transfers only files. */
         public Want {
-            content = content.files();
+            content = content.withoutApplication();
         }
 
         public static Want ofDeployment(String name, Content content, String generation) {
@@ -92,7 +92,7 @@ public final class DeployMessages {
         }
 
         String supplyName() {
-            return DeployedName.supplyName(name, content);
+            return DeployedVersions.supplyName(name, content);
         }
 
         private String generationOnWire() {
@@ -103,7 +103,9 @@ public final class DeployMessages {
             if (generation.isEmpty()) {
                 return ofLookup(name, content);
             }
-            return StoredImages.isName(name) ? ofImage(name, content) : ofDeployment(name, content, generation);
+            return StoredImages.isRepositoryName(name)
+                    ? ofImage(name, content)
+                    : ofDeployment(name, content, generation);
         }
     }
 
@@ -138,21 +140,22 @@ public final class DeployMessages {
                 LedgerCodec.write(out.text(request.name()), request.content());
                 out.bytes(LedgerCodec.bytes(request.recipients()));
             },
-            in -> new SendRequest(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.hashes(in)));
+            in -> new SendRequest(
+                    LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.readMemberHashes(in)));
 
-    static final TopicCodec<Permits.Request> PERMIT = codec(
+    static final TopicCodec<Permits.Request> PERMIT_REQUEST = codec(
             (out, request) -> out.text(request.queue())
                     .text(request.member())
                     .text(request.use().name())
                     .number(request.limit())
                     .number(request.maxFailures()),
             in -> new Permits.Request(
-                    shortText(in), shortText(in), Permits.Use.valueOf(in.text()), (int) in.number(), (int)
+                    readShortText(in), readShortText(in), Permits.Use.valueOf(in.text()), (int) in.number(), (int)
                             in.number()));
 
-    static final TopicCodec<Permits.Reply> REPLY = codec(
+    static final TopicCodec<Permits.Reply> PERMIT_REPLY = codec(
             (out, reply) -> out.flag(reply.granted()).number(reply.retryNanos()).text(reply.blocker()),
-            in -> new Permits.Reply(in.flag(), in.number(), shortText(in)));
+            in -> new Permits.Reply(in.flag(), in.number(), readShortText(in)));
 
     private DeployMessages() {}
 
@@ -178,27 +181,32 @@ public final class DeployMessages {
         return new Position(
                 LedgerCodec.count(in),
                 LedgerCodec.id(in),
-                new Progress.Turn(LedgerCodec.count(in), LedgerCodec.node(in), LedgerCodec.count(in)));
+                new Progress.Turn(LedgerCodec.count(in), LedgerCodec.readNodeName(in), LedgerCodec.count(in)));
     }
 
     private static List<Probe> probes(FieldReader in) {
-        List<Probe> heads = in.list(
+        List<Probe> partialProbes = in.list(
                 PROBES_MAX,
                 one -> new Probe(
                         DeploymentKey.decode(one.text()),
                         one.text(),
-                        LedgerCodec.selector(one),
+                        LedgerCodec.readSelector(one),
                         one.flag(),
                         Optional.empty()));
         List<Optional<String>> scopes = new ArrayList<>();
-        heads.forEach(
-                head -> scopes.add(in.list(1, LedgerCodec::selector).stream().findFirst()));
+        partialProbes.forEach(partial ->
+                scopes.add(in.list(1, LedgerCodec::readSelector).stream().findFirst()));
         List<Probe> probes = new ArrayList<>();
-        for (Probe head : heads) {
+        for (Probe partial : partialProbes) {
             Optional<Position> position =
                     in.list(1, DeployMessages::position).stream().findFirst();
-            probes.add(
-                    new Probe(head.key, head.author, head.selector, head.verify, scopes.get(probes.size()), position));
+            probes.add(new Probe(
+                    partial.key,
+                    partial.author,
+                    partial.selector,
+                    partial.verify,
+                    scopes.get(probes.size()),
+                    position));
         }
         return probes;
     }
@@ -214,10 +222,10 @@ public final class DeployMessages {
 
     private static Report report(FieldReader in) {
         Report.State state = Report.State.valueOf(in.text());
-        String token = shortText(in);
-        String version = shortText(in);
-        String detail = shortText(in);
-        List<String> output = FailureOutput.received(in.texts(LIST_MAX));
+        String token = readShortText(in);
+        String version = readShortText(in);
+        String detail = readShortText(in);
+        List<String> output = FailureOutput.sanitize(in.texts(LIST_MAX));
         List<String> flags = in.texts(LIST_MAX);
         return new Report(
                 state,
@@ -230,7 +238,7 @@ public final class DeployMessages {
                         .collect(Collectors.toSet()));
     }
 
-    private static String shortText(FieldReader in) {
+    private static String readShortText(FieldReader in) {
         return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
     }
 

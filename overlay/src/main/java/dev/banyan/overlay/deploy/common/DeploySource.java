@@ -7,7 +7,7 @@ import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.RawNames;
-import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
@@ -71,7 +71,7 @@ public final class DeploySource implements Closeable {
     private final ContentId fingerprint = new ContentId();
 
     /** The offset in the stream up to which {@link #fingerprint} is computed; -1 before {@link #startFingerprint}. */
-    private long fingerprinted = -1;
+    private long fingerprintOffset = -1;
 
     private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
         this.original = original;
@@ -89,7 +89,7 @@ public final class DeploySource implements Closeable {
             throws IOException {
         if (Files.isDirectory(path)) {
             try {
-                SharedPaths.requireParents(path, shared);
+                SharedPaths.requireDirectoryParents(path, shared);
             } catch (StoreException e) {
                 manifest.close();
                 throw e;
@@ -118,7 +118,7 @@ public final class DeploySource implements Closeable {
     }
 
     /** Validates an upload and returns it as a source. The file system is not consulted. */
-    public static DeploySource of(UploadedVersion upload, DirectoryOptions options, List<String> shared)
+    public static DeploySource ofUpload(UploadedVersion upload, DirectoryOptions options, List<String> shared)
             throws IOException {
         SentDirectory scanned = SentDirectory.ofStream(
                 upload.stream(), upload.manifestBytes(), options.withOwners(), options.keepVersions(), upload.notes());
@@ -127,34 +127,34 @@ public final class DeploySource implements Closeable {
                 : new DeploySource(scanned, "", shared, Optional.empty());
     }
 
-    private static DeploySource ofFile(SentDirectory scanned, List<String> shared, Path shown, Optional<Path> original)
-            throws IOException {
+    private static DeploySource ofFile(
+            SentDirectory scanned, List<String> shared, Path displayPath, Optional<Path> original) throws IOException {
         if (!shared.isEmpty()) {
             throw new StoreException(
                     StoreException.Kind.IO,
-                    "cannot deploy " + shown + " with shared paths: it is a single file; deploy its directory");
+                    "cannot deploy " + displayPath + " with shared paths: it is a single file; deploy its directory");
         }
         ManifestReader entries = scanned.entries();
         entries.next();
         ManifestEntry file = entries.next();
         if (file.kind() != ManifestEntry.Kind.FILE || entries.hasNext()) {
-            throw ManifestReader.damaged("it must describe exactly one regular file");
+            throw ManifestReader.corruptManifest("it must describe exactly one regular file");
         }
         try {
             String name = TransferHeader.requireFileName(RawNames.decoded(file.path()));
             return new DeploySource(scanned, name, shared, original);
         } catch (IllegalArgumentException e) {
             throw new StoreException(
-                    StoreException.Kind.NAME_REFUSED, "cannot deploy " + shown + ": " + e.getMessage(), e);
+                    StoreException.Kind.NAME_REFUSED, "cannot deploy " + displayPath + ": " + e.getMessage(), e);
         }
     }
 
     /** Fails if a parent of one of these shared paths is a link or a file. */
-    public void requireParents(List<String> paths) throws IOException {
+    public void requireSharedPathParents(List<String> paths) throws IOException {
         if (original.isPresent()) {
-            SharedPaths.requireParents(original.get(), paths);
+            SharedPaths.requireDirectoryParents(original.get(), paths);
         } else if (file.isEmpty()) {
-            SharedPaths.requireParents(scanned.entries(), paths);
+            SharedPaths.requireDirectoryParents(scanned.entries(), paths);
         }
     }
 
@@ -165,7 +165,7 @@ public final class DeploySource implements Closeable {
 
     /** Whether the source has no bytes, or only placeholders such as {@code .gitkeep}. */
     public boolean isEmpty() throws IOException {
-        return contentBytes() == 0 || EmptyContent.isDirectory(scanned.content(), scanned.header());
+        return contentBytes() == 0 || EmptyContent.isEmptyDirectory(scanned.content(), scanned.header());
     }
 
     public List<String> notes() {
@@ -173,7 +173,7 @@ public final class DeploySource implements Closeable {
     }
 
     /** Reads all files to compute their digest, and stores nothing. */
-    public Content identify() throws IOException {
+    public Content computeContent() throws IOException {
         ContentId id = new ContentId();
         id.add(scanned.content()::read, 0, scanned.content().sizeBytes());
         return content(id.finish());
@@ -193,27 +193,27 @@ public final class DeploySource implements Closeable {
                     .text(entry.group())
                     .toBytes()));
         }
-        fingerprinted = scanned.header().manifestBytes();
+        fingerprintOffset = scanned.header().manifestBytes();
     }
 
     /** Returns a digest of the content that ignores modification times and, for a single file, its name. Call once. */
     public String fingerprint() throws IOException {
-        if (fingerprinted < 0) {
+        if (fingerprintOffset < 0) {
             startFingerprint();
         }
         fingerprint.add(
-                scanned.content()::read, fingerprinted, scanned.content().sizeBytes());
+                scanned.content()::read, fingerprintOffset, scanned.content().sizeBytes());
         return fingerprint.finish().substring(0, FINGERPRINT_DIGITS);
     }
 
     /** Adds a chunk to the fingerprint on another thread, if the chunk contains the next bytes to be hashed. */
     private CompletableFuture<Void> addToFingerprint(long position, ByteBuf chunk) {
-        long known = fingerprinted - position;
-        if (known < 0 || known >= chunk.readableBytes()) {
+        long alreadyHashedBytes = fingerprintOffset - position;
+        if (alreadyHashedBytes < 0 || alreadyHashedBytes >= chunk.readableBytes()) {
             return CompletableFuture.completedFuture(null);
         }
-        ByteBuf rest = chunk.slice((int) known, chunk.readableBytes() - (int) known);
-        fingerprinted += rest.readableBytes();
+        ByteBuf rest = chunk.slice((int) alreadyHashedBytes, chunk.readableBytes() - (int) alreadyHashedBytes);
+        fingerprintOffset += rest.readableBytes();
         return CompletableFuture.runAsync(() -> fingerprint.add(rest), Callbacks.POOL);
     }
 
@@ -232,17 +232,17 @@ public final class DeploySource implements Closeable {
      */
     public Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
             throws IOException {
-        DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
+        DeployedVersions deployed = new DeployedVersions(directories, receiveDirectory, name);
         VersionId id = new VersionId(scanned.header().version(), "");
-        if (deployed.holds(id)) {
-            Optional<StoredVersion> held = StoredImages.isName(name)
-                    ? directories.versions(receiveDirectory, name).take(id)
+        if (deployed.hasUnmodifiedCopy(id)) {
+            Optional<StoredVersion> held = StoredImages.isRepositoryName(name)
+                    ? directories.versions(receiveDirectory, name).findAndReserve(id)
                     : Optional.empty();
-            if (held.isPresent() && isCopy(held.get())) {
+            if (held.isPresent() && isIntactCopy(held.get())) {
                 return content(held.get().metadata().content());
             }
-            Content content = identify();
-            deployed.expectUse(content);
+            Content content = computeContent();
+            deployed.protectFromEviction(content);
             if (deployed.inspect(content, true, false).presence() == Inspection.Presence.INTACT) {
                 return content;
             }
@@ -263,18 +263,19 @@ public final class DeploySource implements Closeable {
     }
 
     /** Whether a version is an intact copy of this source, an OCI image layout. Blobs that are hard links to the source's blobs are not read. */
-    private boolean isCopy(StoredVersion version) {
+    private boolean isIntactCopy(StoredVersion version) {
         try {
             for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
                 if (entry.kind() == ManifestEntry.Kind.FILE
-                        && Files.mismatch(original.orElseThrow().resolve(entry.path()), version.original(entry)) >= 0) {
+                        && Files.mismatch(original.orElseThrow().resolve(entry.path()), version.sentLocation(entry))
+                                >= 0) {
                     return false;
                 }
             }
             byte[] manifest = Files.readAllBytes(Versions.manifestIn(version.directory()));
             return version.modification().isEmpty()
-                    && Sha256.of(manifest)
+                    && Sha256.prefixedHex(manifest)
                             .equals(Sha256.PREFIX + scanned.header().version());
         } catch (IOException e) {
             return false;
@@ -287,7 +288,7 @@ public final class DeploySource implements Closeable {
      */
     private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
         AtomicReference<String> digest = new AtomicReference<>("");
-        ReceivedDirectories reporting = directories.reportingTo(new Activation.Listener() {
+        ReceivedDirectories reporting = directories.withActivationListener(new Activation.Listener() {
             @Override
             public void activating(Activation activation) {
                 throw new IllegalStateException("a stored copy is not activated");
@@ -299,19 +300,19 @@ public final class DeploySource implements Closeable {
             }
         });
         Path target = directory.resolve(header.fileName());
-        reporting.require(target, header);
-        String stem =
-                "." + header.fileName() + "." + Digests.token(UUID.randomUUID().toString());
+        reporting.checkReceivable(target, header);
+        String stem = "." + header.fileName() + "."
+                + Digests.fileNameToken(UUID.randomUUID().toString());
         Path part = directory.resolve(stem + ".part");
-        try (Claim claim = directories.budget().claim(part, directories.describe(header));
+        try (SpaceClaim claim = directories.budget().claim(part, directories.describe(header));
                 LockedFile locked = LockedFile.open(part, FileOpener.SYSTEM).orElseThrow()) {
             FileChannel stream = locked.channel();
             DirectoryCopy copy =
                     reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
             try {
                 write(header, copy, claim);
-                copy.complete();
-                copy.appear(root -> {});
+                copy.extendToFullLength();
+                copy.commit(root -> {});
             } finally {
                 copy.remove();
                 copy.close();
@@ -322,26 +323,27 @@ public final class DeploySource implements Closeable {
         return Objects.requireNonNull(digest.get());
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy, Claim claim) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, SpaceClaim claim) throws IOException {
         int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
         BitSet chunks = new BitSet();
         chunks.set(0, manifestChunks);
         write(header, copy, claim, chunks);
         chunks.flip(0, header.chunkCount());
         // Only images reuse files that are already stored, because only a blob can be verified by its digest.
-        if (StoredImages.isName(header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
-            chunks.andNot(copy.adoptFiles(claim::require));
+        if (StoredImages.isRepositoryName(
+                header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
+            chunks.andNot(copy.reuseStoredFiles(claim::resize));
         }
-        claim.require(copy.entryBytes()
+        claim.resize(copy.metadataBytes()
                 + chunks.stream().mapToLong(header::chunkLength).sum());
         write(header, copy, claim, chunks);
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy, Claim claim, BitSet chunks) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, SpaceClaim claim, BitSet chunks) throws IOException {
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
             for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
-                claim.write(header.chunkLength(index));
+                claim.beforeWrite(header.chunkLength(index));
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
                 CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
                 try {

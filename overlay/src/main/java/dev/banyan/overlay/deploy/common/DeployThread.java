@@ -28,7 +28,7 @@ public final class DeployThread implements Executor {
 
     private final Map<Object, CompletableFuture<?>> pendingCalls = new ConcurrentHashMap<>();
 
-    private final Set<Object> scheduled = ConcurrentHashMap.newKeySet();
+    private final Set<Object> coalescedKeys = ConcurrentHashMap.newKeySet();
 
     private volatile boolean stopped;
 
@@ -58,23 +58,23 @@ public final class DeployThread implements Executor {
         });
     }
 
-    public void later(long delayNanos, Runnable task) {
+    public void schedule(long delayNanos, Runnable task) {
         CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, this)
                 .execute(task);
     }
 
     /** Runs a task after a delay, which may be zero, unless a task with an equal key is still waiting. */
     public void coalesce(Object key, Duration delay, Runnable task) {
-        if (scheduled.add(key)) {
-            delayed(delay).execute(() -> {
-                scheduled.remove(key);
+        if (coalescedKeys.add(key)) {
+            delayedExecutorFor(delay).execute(() -> {
+                coalescedKeys.remove(key);
                 task.run();
             });
         }
     }
 
-    private Executor delayed(Duration delay) {
-        return delay.isZero() ? this : task -> later(delay.toNanos(), task);
+    private Executor delayedExecutorFor(Duration delay) {
+        return delay.isZero() ? this : task -> schedule(delay.toNanos(), task);
     }
 
     /** Runs a task after a delay. The result fails if the thread is stopped first. */
@@ -82,8 +82,8 @@ public final class DeployThread implements Executor {
         CompletableFuture<T> result = new CompletableFuture<>();
         Object key = new Object();
         pendingCalls.put(key, result);
-        var unused =
-                result.completeAsync(task, delayed(delay)).whenComplete((value, failure) -> pendingCalls.remove(key));
+        var unused = result.completeAsync(task, delayedExecutorFor(delay))
+                .whenComplete((value, failure) -> pendingCalls.remove(key));
         if (stopped) {
             failPendingCalls();
         }
@@ -109,7 +109,7 @@ public final class DeployThread implements Executor {
     public void awaitStop() {
         try {
             if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a step of a deployment did not end within {}", Durations.text(STOP_TIMEOUT));
+                LOG.warn("a step of a deployment did not end within {}", Durations.format(STOP_TIMEOUT));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -71,7 +71,7 @@ public record DeploymentFile(
                     "cannot read " + layout.deploymentFile() + "; delete it if the name is no longer deployed");
         }
         return read(layout).map(DeploymentFile::pinned).orElse(List.of()).stream()
-                .map(DeployedName::idOf)
+                .map(DeployedVersions::idOf)
                 .toList();
     }
 

@@ -15,14 +15,15 @@ public final class DownloadLog {
     private WarningBackoff warnings = new WarningBackoff();
     private long failureCount;
 
-    public synchronized void ended(long nowNanos, String content, Optional<String> failure) {
+    public synchronized void downloadEnded(long nowNanos, String description, Optional<String> failure) {
         if (failure.isEmpty()) {
             failureCount = 0;
             warnings = new WarningBackoff();
-        } else if (++failureCount >= FAILURES_BEFORE_WARNING && warnings.takeDue(nowNanos)) {
-            LOG.warn("cannot download {} after {} attempts, still trying: {}", content, failureCount, failure.get());
+        } else if (++failureCount >= FAILURES_BEFORE_WARNING && warnings.shouldLog(nowNanos)) {
+            LOG.warn(
+                    "cannot download {} after {} attempts, still trying: {}", description, failureCount, failure.get());
         } else {
-            LOG.info("cannot download {}: {}; retrying", content, failure.get());
+            LOG.info("cannot download {}: {}; retrying", description, failure.get());
         }
     }
 }

@@ -37,14 +37,16 @@ public final class MemberSurveys {
     private final Questions<List<DeployMessages.Probe>, List<Report>> query;
 
     /** The surveys in progress, which concurrent callers with equal probes share. */
-    private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> running = new ConcurrentHashMap<>();
+    private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> surveysInProgress =
+            new ConcurrentHashMap<>();
 
     /** @param responder must not block */
     public MemberSurveys(
             DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
         this.context = context;
         this.responder = responder;
-        this.query = queries.reserved(QueryService.DEPLOYMENT_REPORT, DeployMessages.PROBES, DeployMessages.REPORTS);
+        this.query = queries.reservedQuestions(
+                QueryService.DEPLOYMENT_REPORT_TOPIC, DeployMessages.PROBES, DeployMessages.REPORTS);
         query.answerLater(probes ->
                 CompletableFuture.completedStage(probes.stream().map(responder).toList()));
     }
@@ -74,12 +76,12 @@ public final class MemberSurveys {
     /** Returns one survey for each probe. At most {@link DeployMessages#PROBES_MAX} probes are allowed. */
     public CompletableFuture<List<Survey>> ask(List<DeployMessages.Probe> probes) {
         CompletableFuture<List<Survey>> result = new CompletableFuture<>();
-        CompletableFuture<List<Survey>> shared = running.putIfAbsent(probes, result);
+        CompletableFuture<List<Survey>> shared = surveysInProgress.putIfAbsent(probes, result);
         if (shared != null) {
             return shared;
         }
         var unused = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
-            running.remove(probes);
+            surveysInProgress.remove(probes);
             if (failure == null) {
                 result.complete(surveys);
             } else {
@@ -93,12 +95,12 @@ public final class MemberSurveys {
      * If a silent target is still in the group, repeats a survey and waits for the rest of {@link #TIMEOUT_MAX}, so that a final result
      * does not report a busy member as offline.
      */
-    public CompletableFuture<Survey> withLateMembers(DeployMessages.Probe probe, Survey survey) {
-        Duration rest = TIMEOUT_MAX.minus(timeout(context.host()));
-        if (rest.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
+    public CompletableFuture<Survey> awaitLateMembers(DeployMessages.Probe probe, Survey survey) {
+        Duration remainingTime = TIMEOUT_MAX.minus(timeout(context.host()));
+        if (remainingTime.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
             return CompletableFuture.completedFuture(survey);
         }
-        return query(List.of(probe), rest, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
+        return query(List.of(probe), remainingTime, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
     }
 
     /** Surveys the given members and this member. The result is empty if none of the given members is in the group. */
@@ -131,7 +133,7 @@ public final class MemberSurveys {
         // This node's own response travels through the root too. If it is late, compute it locally, so that
         // this node does not appear to have stopped driving.
         reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
-        Ledger ledger = context.displayed(probe.key());
+        Ledger ledger = context.displayedLedger(probe.key());
         ledger.head().ifPresent(head -> excludeRevoked(head, reports));
         // Without a selector, labels cannot distinguish an absent deployer from a target, so the authors are excluded.
         Set<String> deployers = probe.selector().isEmpty()
@@ -142,7 +144,7 @@ public final class MemberSurveys {
         List<String> silent = Stream.of(
                         result.answers().silent(),
                         result.answers().without(),
-                        context.host().vanished())
+                        context.host().vanishedMembers())
                 .flatMap(Collection::stream)
                 .filter(member -> !reports.containsKey(member)
                         && !deployers.contains(member)

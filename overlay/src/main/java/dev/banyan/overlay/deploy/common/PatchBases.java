@@ -52,9 +52,9 @@ public record PatchBases(
     /** Whether this node must download the base. False on a target, which downloads it anyway, or if storing the base would evict other content. */
     private boolean shouldDownload(DeployMessages.Want base) {
         try {
-            DeployedName versions = context.versionsOf(base.name()).orElseThrow();
-            return !Set.of(SupplyPlan.Need.LACKING, SupplyPlan.Need.RECEIVING).contains(supply.need(base))
-                    && !versions.holds(DeployedName.idOf(base.content()))
+            DeployedVersions versions = context.versionsOf(base.name()).orElseThrow();
+            return !Set.of(SupplyPlan.Need.LACKING, SupplyPlan.Need.RECEIVING).contains(supply.ownNeed(base))
+                    && !versions.hasUnmodifiedCopy(DeployedVersions.idOf(base.content()))
                     && context.storage().directories().budget().spareBytes(versions.path())
                             > base.content().streamBytes();
         } catch (IOException e) {
@@ -65,16 +65,16 @@ public record PatchBases(
     private CompletableFuture<Boolean> download(DeployMessages.Want base) {
         Content content = base.content();
         return transfers
-                .await(
+                .requestAndAwait(
                         base.supplyName(),
                         Optional.of(content.digest()),
-                        header -> DeployedName.announces(header, base.name(), content),
+                        header -> DeployedVersions.isSupplyHeaderFor(header, base.name(), content),
                         () -> {
                             LOG.info(
                                     "downloading version {} of {} as the base of a patch",
                                     VersionId.abbreviate(content.version()),
                                     base.name());
-                            root.content(base);
+                            root.requestContent(base);
                             return CompletableFuture.completedStage(true);
                         })
                 .thenApply(ended -> true)

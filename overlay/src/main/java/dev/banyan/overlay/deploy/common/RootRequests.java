@@ -25,14 +25,16 @@ public final class RootRequests {
     /** Guarded by itself. */
     private final Permits permits;
 
-    /** @param wanted receives the members' requests for content, on the event loop */
-    public RootRequests(DeployHost host, QueryService queries, Consumer<DeployMessages.Want> wanted) {
+    /** @param onContentRequest receives the members' requests for content, on the event loop */
+    public RootRequests(DeployHost host, QueryService queries, Consumer<DeployMessages.Want> onContentRequest) {
         this.host = host;
         this.permits = new Permits(host.nowNanos());
-        this.permitQuery = queries.reserved(
-                StateMessage.Asked.TO_ROOT + "deploy-permit", DeployMessages.PERMIT, DeployMessages.REPLY);
-        this.contentQuery =
-                queries.reserved(StateMessage.Asked.TO_ROOT + "deploy-content", DeployMessages.WANT, TopicCodec.text());
+        this.permitQuery = queries.reservedQuestions(
+                StateMessage.Asked.TO_ROOT_PREFIX + "deploy-permit",
+                DeployMessages.PERMIT_REQUEST,
+                DeployMessages.PERMIT_REPLY);
+        this.contentQuery = queries.reservedQuestions(
+                StateMessage.Asked.TO_ROOT_PREFIX + "deploy-content", DeployMessages.WANT, TopicCodec.text());
         permitQuery.answerLater(request -> {
             synchronized (permits) {
                 permits.becameRoot(host.rootSinceNanos());
@@ -40,16 +42,16 @@ public final class RootRequests {
             }
         });
         contentQuery.answerLater(want -> {
-            wanted.accept(want);
+            onContentRequest.accept(want);
             return CompletableFuture.completedStage("");
         });
     }
 
-    public void permit(Permits.Request request, Consumer<Permits.Reply> reply) {
+    public void requestPermit(Permits.Request request, Consumer<Permits.Reply> reply) {
         ask(permitQuery, request, reply);
     }
 
-    public void content(DeployMessages.Want want) {
+    public void requestContent(DeployMessages.Want want) {
         ask(contentQuery, want, acknowledgement -> {});
     }
 

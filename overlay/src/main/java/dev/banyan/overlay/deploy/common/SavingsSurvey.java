@@ -34,10 +34,10 @@ public final class SavingsSurvey {
 
     public SavingsSurvey(DeployHost host, QueryService queries) {
         this.host = host;
-        this.questions =
-                queries.reserved(QueryService.RESERVED + "deploy-savings", TopicCodec.text(), TopicCodec.text());
+        this.questions = queries.reservedQuestions(
+                QueryService.RESERVED_PREFIX + "deploy-savings", TopicCodec.text(), TopicCodec.text());
         questions.answerLater(name -> CompletableFuture.completedStage(
-                host.saved(name).map(SavingsSurvey::encode).orElse("")));
+                host.savedBytes(name).map(SavingsSurvey::encode).orElse("")));
     }
 
     /**
@@ -68,13 +68,14 @@ public final class SavingsSurvey {
         for (String transfer : transfers) {
             sums = sums.thenCompose(earlier -> questions
                     .ask(transfer, MemberSurveys.timeout(host), asked)
-                    .thenApply(answers -> add(earlier, answers.byMember())));
+                    .thenApply(answers -> addResponses(earlier, answers.byMember())));
         }
         return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));
     }
 
     /** Adds the responses to the earlier sums, and drops the members that have not responded. */
-    private static Map<String, SavedBytes> add(Map<String, SavedBytes> earlier, Map<String, String> responses) {
+    private static Map<String, SavedBytes> addResponses(
+            Map<String, SavedBytes> earlier, Map<String, String> responses) {
         Map<String, SavedBytes> sums = new TreeMap<>();
         earlier.forEach((member, saved) -> Optional.ofNullable(responses.get(member))
                 .map(RESPONSE::matcher)

@@ -79,7 +79,7 @@ final class Activation {
         actions.run(Follower.Program.BEFORE_SWITCH, target, intent);
     }
 
-    void switchOver(long nowNanos) {
+    void switchVersion(long nowNanos) {
         enter(nowNanos, Step.SWITCHING);
         actions.activate(target, intent);
     }
@@ -99,13 +99,14 @@ final class Activation {
         }
     }
 
-    boolean isCheckDecisive(long nowNanos) {
-        return gate != null && gate.isLastChance(nowNanos);
+    boolean wouldReportCheckFailure(long nowNanos) {
+        return gate != null && gate.wouldNextFailureBeFatal(nowNanos);
     }
 
-    void checked(long nowNanos, Follower.Result outcome) {
+    void healthCheckEnded(long nowNanos, Follower.Result outcome) {
         result = outcome;
-        switch (Objects.requireNonNull(gate).checked(nowNanos, outcome.failure().isEmpty())) {
+        switch (Objects.requireNonNull(gate)
+                .recordResult(nowNanos, outcome.failure().isEmpty())) {
             case HEALTHY -> returnToService(nowNanos);
             case FAILED -> enter(nowNanos, Step.ENDED);
             case PENDING -> {}
@@ -118,7 +119,7 @@ final class Activation {
                 .findFirst();
         if (hookOwner.isPresent()) {
             enter(nowNanos, Step.RETURNING);
-            actions.run(Follower.Program.AFTER_HEALTHY, target.of(hookOwner.get()), intent);
+            actions.run(Follower.Program.AFTER_HEALTHY, target.withContent(hookOwner.get()), intent);
         } else {
             enter(nowNanos, Step.ENDED);
         }
@@ -142,7 +143,7 @@ final class Activation {
             return dueNanos;
         }
         cancelled = true;
-        actions.cancel();
+        actions.cancelHook();
         return TreeProtocol.NEVER;
     }
 }

@@ -31,7 +31,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
      */
     public record Image(String repository, String digest) {
         public static Image of(PushedImage pushed) {
-            return new Image(AuxiliaryImages.ownerOf(pushed.repository()), pushed.digest());
+            return new Image(AuxiliaryImages.mainRepositoryOf(pushed.repository()), pushed.digest());
         }
 
         @Override
@@ -45,12 +45,12 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
         images = List.copyOf(images);
     }
 
-    public static String key(Follower.Program program) {
+    public static String hookKey(Follower.Program program) {
         return program == Follower.Program.HOOK ? "activate" : program.key();
     }
 
-    public boolean defines(Follower.Program program) {
-        return hooks.containsKey(key(program));
+    public boolean definesHook(Follower.Program program) {
+        return hooks.containsKey(hookKey(program));
     }
 
     /** Writes the form that is signed, and from which version IDs are derived. It must never change. */
@@ -65,7 +65,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
     }
 
     /** Estimates the size of these applications in a compressed record, where repeated text takes almost no space. */
-    static int recordBytes(Collection<Application> all) {
+    static int estimateRecordBytes(Collection<Application> all) {
         Stream<String> texts = all.stream()
                 .flatMap(one -> Stream.concat(
                         one.hooks.values().stream().flatMap(List::stream),

@@ -29,10 +29,10 @@ public record Assignment(String selector, Content content, String fingerprint, L
 
     /** Whether the assignment applies to every member that a selector can match. */
     boolean covers(String scope) {
-        return Selectors.implies(scope, selector) && except.stream().allMatch(one -> Selectors.contradict(one, scope));
+        return Selectors.implies(scope, selector) && except.stream().allMatch(one -> Selectors.areDisjoint(one, scope));
     }
 
-    boolean hasSameBytes(Assignment other) {
+    boolean hasSameContentExceptTimes(Assignment other) {
         return content.version().equals(other.content.version())
                 || (!fingerprint.isEmpty()
                         && fingerprint.equals(other.fingerprint)
@@ -40,8 +40,8 @@ public record Assignment(String selector, Content content, String fingerprint, L
     }
 
     /** Excludes the members that match the selector {@code scope}. Empty if no member can remain, or if {@link #except} is full. */
-    Optional<Assignment> withdrawnFrom(String scope) {
-        if (Selectors.contradict(selector, scope) || except.stream().anyMatch(one -> Selectors.implies(scope, one))) {
+    Optional<Assignment> excluding(String scope) {
+        if (Selectors.areDisjoint(selector, scope) || except.stream().anyMatch(one -> Selectors.implies(scope, one))) {
             return Optional.of(this);
         }
         return Selectors.implies(selector, scope) || except.size() == EXCEPTIONS_MAX

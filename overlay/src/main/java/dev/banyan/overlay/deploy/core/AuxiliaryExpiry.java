@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  */
 public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) {
     /** The minimum time for which an orphan is kept, so that its client can push the index or subject to which it belongs. */
-    static final Duration GRACE = Duration.ofHours(1);
+    static final Duration ORPHAN_GRACE_PERIOD = Duration.ofHours(1);
 
     @FunctionalInterface
     public interface Layouts {
@@ -32,7 +32,8 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
      * @param limit a selector; only images whose own selector implies it are removed
      * @param keep the number of orphans to keep among those whose selector equals {@code limit}
      */
-    public List<PushedImage> after(List<PushedImage> remaining, List<PushedImage> removed, String limit, int keep) {
+    public List<PushedImage> alsoExpiring(
+            List<PushedImage> remaining, List<PushedImage> removed, String limit, int keep) {
         List<PushedImage> live = new ArrayList<>(remaining);
         List<PushedImage> gone = new ArrayList<>(removed);
         // Expiry cascades: if an SBOM expires in one iteration, its signature expires in the next.
@@ -48,7 +49,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
                     .filter(image -> gone.stream()
                                     .anyMatch(other ->
                                             containsSubject(other, image).orElse(false))
-                            || (image.selector().equals(limit) && isSurplus(image, orphans, live.get(0), keep)))
+                            || (image.selector().equals(limit) && isSurplusOrphan(image, orphans, live.get(0), keep)))
                     .toList();
             if (next.isEmpty()) {
                 return List.copyOf(gone.subList(removed.size(), gone.size()));
@@ -60,34 +61,34 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
 
     /**
      * Whether an auxiliary image belongs to a live image. A tagged image of which this node has no copy is assumed to contain the subject,
-     * unless it was pushed more than {@link #GRACE} after the auxiliary image.
+     * unless it was pushed more than {@link #ORPHAN_GRACE_PERIOD} after the auxiliary image.
      */
     private boolean isAttached(PushedImage image, List<PushedImage> live) {
         return live.stream().noneMatch(other -> other.replaces(image))
                 && live.stream()
                         .anyMatch(other -> containsSubject(other, image)
-                                .orElseGet(
-                                        () -> !AuxiliaryImages.isAuxiliary(other.tag()) && !isLongAfter(other, image)));
+                                .orElseGet(() -> !AuxiliaryImages.isAuxiliary(other.tag())
+                                        && !isPushedAfterGracePeriod(other, image)));
     }
 
-    /** Whether {@code holder} contains the manifest to which the auxiliary {@code image} belongs; empty if unknown. */
-    private Optional<Boolean> containsSubject(PushedImage holder, PushedImage image) {
-        if (holder.tag().equals(image.tag())) {
+    /** Whether {@code container} contains the manifest to which the auxiliary {@code image} belongs; empty if unknown. */
+    private Optional<Boolean> containsSubject(PushedImage container, PushedImage image) {
+        if (container.tag().equals(image.tag())) {
             return Optional.of(false);
         }
         String digest = AuxiliaryImages.subjectOf(image.tag()).orElse(image.digest());
-        return holder.digest().equals(digest) ? Optional.of(true) : layouts.contains(holder, digest);
+        return container.digest().equals(digest) ? Optional.of(true) : layouts.contains(container, digest);
     }
 
-    private static boolean isSurplus(PushedImage image, List<PushedImage> orphans, PushedImage newest, int keep) {
+    private static boolean isSurplusOrphan(PushedImage image, List<PushedImage> orphans, PushedImage newest, int keep) {
         List<PushedImage> series = orphans.stream()
                 .filter(other -> other.repository().equals(image.repository())
                         && other.selector().equals(image.selector()))
                 .toList();
-        return series.indexOf(image) >= keep && isLongAfter(newest, image);
+        return series.indexOf(image) >= keep && isPushedAfterGracePeriod(newest, image);
     }
 
-    private static boolean isLongAfter(PushedImage later, PushedImage earlier) {
-        return later.push().millis() - earlier.push().millis() > GRACE.toMillis();
+    private static boolean isPushedAfterGracePeriod(PushedImage later, PushedImage earlier) {
+        return later.push().millis() - earlier.push().millis() > ORPHAN_GRACE_PERIOD.toMillis();
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * its next patch, and a signature or the image of another platform would be a useless base.
  */
 public final class AuxiliaryImages {
-    static final String SEPARATOR = "/_";
+    static final String SIDE_REPOSITORY_SEPARATOR = "/_";
 
     private static final String HEX = "([0-9a-f]{64})";
     private static final int SHORT_DIGITS = 32;
@@ -71,12 +71,14 @@ public final class AuxiliaryImages {
         if (!isAuxiliary(tag)) {
             return repository;
         }
-        return repository + SEPARATOR + (subjectOf(tag).isPresent() ? "referrers" : "digests-" + platform);
+        return repository
+                + SIDE_REPOSITORY_SEPARATOR
+                + (subjectOf(tag).isPresent() ? "referrers" : "digests-" + platform);
     }
 
     /** Maps a side repository to the repository that it belongs to. Any other name is returned unchanged. */
-    public static String ownerOf(String repository) {
-        int end = repository.indexOf(SEPARATOR);
+    public static String mainRepositoryOf(String repository) {
+        int end = repository.indexOf(SIDE_REPOSITORY_SEPARATOR);
         return end < 0 ? repository : repository.substring(0, end);
     }
 }

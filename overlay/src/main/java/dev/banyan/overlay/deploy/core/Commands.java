@@ -43,7 +43,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Checks that most of the members concerned accept commands from this node. */
     public void requireAuthorised() {
-        List<String> refusing = survey.where(Commands::isRefusal);
+        List<String> refusing = survey.membersWhere(Commands::isRefusal);
         if (refusing.size() > survey.targets().size()) {
             throw refusedBy(refusing, "run the command on a node that they follow");
         }
@@ -54,7 +54,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private CommandRefusedException refusedBy(List<String> members, String alternative) {
-        return new CommandRefusedException(listed(members) + " refused the command for " + name + ": "
+        return new CommandRefusedException(abbreviatedList(members) + " refused the command for " + name + ": "
                 + Objects.requireNonNull(survey.reports().get(members.get(0))).detail() + ", or " + alternative);
     }
 
@@ -62,11 +62,11 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     public void requireDeployable(String selector, Strategy strategy, boolean supersede) {
         Strategy.Gate gate = strategy.gate();
         int responding = survey.targets().size();
-        int known = targets().known();
+        int known = targets().knownCount();
         Generation running =
-                ledger.live().filter(head -> !head.phase().isFinal()).orElse(null);
+                ledger.liveHead().filter(head -> !head.phase().isFinal()).orElse(null);
         if (running != null) {
-            requireNoMigration(running.progress().migration());
+            requireNoRunningMigration(running.progress().migration());
         }
         if (running != null && !supersede) {
             throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
@@ -75,11 +75,11 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         // A node that is cut off may add only one generation. A second generation would have a higher number than a
         // rollback on the other side of the partition, and would override it.
         if (!gate.isReachable(responding, known)
-                && !ledger.head().map(Commands::isReplicated).orElse(true)) {
+                && !ledger.head().map(Commands::isKnownToBeReplicated).orElse(true)) {
             throw new CommandRefusedException("cannot deploy " + name + ": only " + responding + " of " + known
                     + " known targets respond; restore the connection, or lower --min-reachable");
         }
-        List<String> refusing = survey.in(Report.State.REFUSED);
+        List<String> refusing = survey.membersIn(Report.State.REFUSED);
         if (refusing.size() > gate.maxFailures() || (!refusing.isEmpty() && known == 0)) {
             throw refusedBy(refusing, "select other members with --where");
         }
@@ -94,10 +94,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /** Describes an unfinished rollout for an error message. The text advises waiting only if the rollout can end without an operator. */
     private String describeUnfinished(Generation running) {
         String driver = running.progress().turn().driver();
-        if (survey.is(driver, Report.Flag.DRIVES)) {
+        if (survey.hasFlag(driver, Report.Flag.DRIVES)) {
             return "is still being rolled out by " + driver + "; wait for it, ";
         }
-        if (!running.phase().isDriven()) {
+        if (!running.phase().isAdvancing()) {
             return "is paused; ";
         }
         return "has lost its driver " + driver
@@ -107,7 +107,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /** Fails if a migration may still run on an absent member, because the next migration could then run concurrently. */
-    private void requireNoMigration(Migration migration) {
+    private void requireNoRunningMigration(Migration migration) {
         if (migration.state() == Migration.State.UNKNOWN
                 || (migration.state() == Migration.State.RUNNING
                         && !survey.targets().containsKey(migration.member()))) {
@@ -117,15 +117,15 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /** Whether the rollout of a generation has finished, and got far enough to prove that enough targets have its record. */
-    private static boolean isReplicated(Generation head) {
+    private static boolean isKnownToBeReplicated(Generation head) {
         return head.intent().kind() == Intent.Kind.DEPLOY
                 && (head.phase() == Progress.Phase.COMPLETE
                         || (head.phase() == Progress.Phase.ABORTED
                                 && head.progress().waves().count() > 0));
     }
 
-    public Selection selection(String selector) {
-        return new Selection(name, ledger, survey, selector);
+    public SelectorCheck selection(String selector) {
+        return new SelectorCheck(name, ledger, survey, selector);
     }
 
     /** The shared paths after a deployment that adds the paths in {@code share} and removes those in {@code unshare}. */
@@ -133,7 +133,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Sharing before = ledger.sharing();
         for (String path : Sharing.minus(unshare, before.shared())) {
             before.shared().stream()
-                    .filter(other -> Sharing.contains(other, path) || Sharing.contains(path, other))
+                    .filter(other -> Sharing.isSameOrAncestor(other, path) || Sharing.isSameOrAncestor(path, other))
                     .findFirst()
                     .ifPresent(other -> {
                         throw new CommandRefusedException(
@@ -164,8 +164,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         StableVersions stable = ledger.stable();
         Optional<Assignment> current = ledger.head()
                 .flatMap(head -> head.lastStable().map(last -> Assignment.of(head.lastStableSelector(), last, "")));
-        Optional<Assignment> fallback = current.filter(one -> survey.concerns(one, selector))
-                .or(() -> stable.first(one -> survey.concerns(one, selector)))
+        Optional<Assignment> fallback = current.filter(one -> survey.appliesInScope(one, selector))
+                .or(() -> stable.first(one -> survey.appliesInScope(one, selector)))
                 .or(() -> current);
         Intent intent = intent(
                 stamp,
@@ -174,7 +174,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 fallback,
                 strategy,
                 new Intent.Details(stable, version.fingerprint(), selector, false, sharing));
-        return start(
+        return newGeneration(
                 intent,
                 Progress.Phase.RUNNING,
                 strategy.waveSize(survey.targets().size()));
@@ -182,13 +182,13 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Makes each member revert to a version that was stable for it. No driver is needed: members switch on their own. */
     public Generation rollback(Stamp stamp, Rollback.Request request) {
-        Generation head = live();
+        Generation head = requireLiveHead();
         Progress progress = head.progress();
         if (!head.phase().isFinal()
                 && head.lastStable().isEmpty()
                 && request.version().isEmpty()
                 && request.scope().isEmpty()) {
-            Waves waves = request.immediate() ? progress.waves().unlimited() : progress.waves();
+            Waves waves = request.immediate() ? progress.waves().withoutLimit() : progress.waves();
             return head.with(progress.commandedBy(self, Progress.Phase.ABORTED, waves.closed(), progress.targets()));
         }
         Rollback.Plan plan = new Rollback(name, ledger, head, survey.relativeTo(head), request).plan();
@@ -196,14 +196,14 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         if (plan.continues()
                 && undone.kind() == Intent.Kind.ROLLBACK
                 && (head.isImmediate() || !request.immediate())
-                && survey.with(Report.Flag.STRANDED).containsAll(survey.in(Report.State.FAILED))) {
+                && survey.membersWith(Report.Flag.STRANDED).containsAll(survey.membersIn(Report.State.FAILED))) {
             return head;
         }
         // After a partial rollback, the members outside its scope remain targets.
         boolean isPartial = request.scope()
                 .filter(scope -> head.phase() == Progress.Phase.COMPLETE
                         && !Selectors.implies(head.selector(), scope)
-                        && !Selectors.contradict(head.selector(), scope))
+                        && !Selectors.areDisjoint(head.selector(), scope))
                 .isPresent();
         Assignment target = Assignment.of(
                 isPartial ? head.selector() : plan.target().selector(),
@@ -213,18 +213,18 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 stamp,
                 Intent.Kind.ROLLBACK,
                 target,
-                plan.earlier(),
+                plan.nextEarlierVersion(),
                 undone.strategy(),
                 new Intent.Details(
                         plan.stable(),
                         plan.target().fingerprint(),
                         plan.scope(),
                         request.immediate() || (plan.continues() && head.isImmediate()),
-                        restoredSharing(plan.target())));
-        return start(intent, Progress.Phase.COMPLETE, progress.waves().limit());
+                        sharingRestoredFor(plan.target())));
+        return newGeneration(intent, Progress.Phase.COMPLETE, progress.waves().limit());
     }
 
-    private Sharing restoredSharing(Assignment target) {
+    private Sharing sharingRestoredFor(Assignment target) {
         Sharing all = ledger.sharing().share(target.content().shared());
         // Paths beyond the limit can be omitted, because each member remembers the paths that it shares.
         return new Sharing(all.shared().stream().limit(Sharing.PATHS_MAX).toList(), all.unshared());
@@ -233,12 +233,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /**
      * The version to deploy when this deployment is promoted to another environment.
      *
-     * @param digits the beginning of the ID of a version that was stable; empty for the current version, whose rollout must have succeeded
+     * @param idPrefix the beginning of the ID of a version that was stable; empty for the current version, whose rollout must have succeeded
      */
-    public Assignment promoted(Optional<String> digits) {
-        Generation head = live();
-        if (digits.isPresent()) {
-            return Rollback.find(name, ledger, digits.get()).get(0);
+    public Assignment versionToPromote(Optional<String> idPrefix) {
+        Generation head = requireLiveHead();
+        if (idPrefix.isPresent()) {
+            return Rollback.findByIdPrefix(name, ledger, idPrefix.get()).get(0);
         }
         Optional<String> untestedReason = untestedReason(head);
         if (untestedReason.isPresent()) {
@@ -251,26 +251,27 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     private Optional<String> untestedReason(Generation head) {
         if (head.phase() != Progress.Phase.COMPLETE) {
-            return Optional.of(head.phase().isWatched() ? "its rollout has not ended" : "its last rollout has failed");
+            return Optional.of(
+                    head.phase().needsDriver() ? "its rollout has not ended" : "its last rollout has failed");
         }
         if (survey.targets().isEmpty()) {
             return Optional.of("none of its members reports its health to " + self);
         }
-        return Optional.of(survey.with(Report.Flag.UNHEALTHY))
+        return Optional.of(survey.membersWith(Report.Flag.UNHEALTHY))
                 .filter(members -> !members.isEmpty())
-                .map(members -> "it is unhealthy on " + listed(members));
+                .map(members -> "it is unhealthy on " + abbreviatedList(members));
     }
 
     public Generation remove(Stamp stamp, boolean deleteFiles) {
-        List<String> remaining =
-                survey.where(report -> isRefusal(report) && !report.version().isEmpty());
+        List<String> remaining = survey.membersWhere(
+                report -> isRefusal(report) && !report.version().isEmpty());
         if (!remaining.isEmpty()) {
             throw refusedBy(remaining, "run the command on a node that they follow");
         }
         Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)
-                        : ledger.live())
-                .orElseGet(this::live);
+                        : ledger.liveHead())
+                .orElseGet(this::requireLiveHead);
         Intent.Kind kind = deleteFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE;
         Intent intent = intent(
                 stamp,
@@ -283,7 +284,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         "",
                         last.selector(),
                         false,
-                        restoredSharing(last.intent().assignment())));
+                        sharingRestoredFor(last.intent().assignment())));
         return new Generation(intent, initialProgress(Progress.Phase.COMPLETE, 0, Targets.NONE));
     }
 
@@ -291,7 +292,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     public Generation pause() {
         Generation head = requireUnfinished("pause");
         Progress progress = head.progress();
-        return head.phase().isDriven()
+        return head.phase().isAdvancing()
                 ? head.with(progress.commandedBy(self, Progress.Phase.PAUSED, progress.waves(), progress.targets()))
                 : head;
     }
@@ -304,11 +305,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     public Generation resume(boolean forgetOffline, Migration.Decision decision) {
         Generation head = requireUnfinished("resume");
         Progress progress = head.phase() == Progress.Phase.FAILED || decision == Migration.Decision.RETRY
-                ? head.progress().retried()
+                ? head.progress().nextAttempt()
                 : head.progress();
-        Waves waves = head.phase() == Progress.Phase.HELD ? progress.waves().promote() : progress.waves();
+        Waves waves = head.phase() == Progress.Phase.HELD ? progress.waves().afterPromotion() : progress.waves();
         Targets targets = forgetOffline
-                ? new Targets(progress.targets().updated(survey).aged().missed(), 0)
+                ? new Targets(
+                        progress.targets()
+                                .updated(survey)
+                                .withMissedIncremented()
+                                .missed(),
+                        0)
                 : progress.targets();
         Set<String> switched = new TreeSet<>(targets.switched());
         head.progress().failures().forEach(failure -> switched.remove(failure.member()));
@@ -328,47 +334,50 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             return migration.state() != Migration.State.UNSUPPORTED
                     ? migration
                     : progress.waves().count() > 0
-                            ? migration.in(Migration.State.DONE)
-                            : migration.planned(survey, progress.targets(), 0);
+                            ? migration.withState(Migration.State.DONE)
+                            : migration.withPlannedRun(survey, progress.targets(), 0);
         }
         // The member responds again, and its migration is running or has succeeded.
-        if (isUnknown && (survey.is(member, Report.Flag.MIGRATING) || survey.is(member, Report.Flag.MIGRATED))) {
-            return migration.in(Migration.State.RUNNING);
+        if (isUnknown
+                && (survey.hasFlag(member, Report.Flag.MIGRATING) || survey.hasFlag(member, Report.Flag.MIGRATED))) {
+            return migration.withState(Migration.State.RUNNING);
         }
         if (decision == Migration.Decision.SKIP) {
-            return migration.in(Migration.State.DONE);
+            return migration.withState(Migration.State.DONE);
         }
         if (decision == Migration.Decision.RETRY || !isUnknown) {
-            return migration.planned(
-                    survey.running(live().intent().desired()), progress.targets(), migration.run() + 1);
+            return migration.withPlannedRun(
+                    survey.withHookFlagsOf(requireLiveHead().intent().desired()),
+                    progress.targets(),
+                    migration.run() + 1);
         }
-        if (!survey.targets().containsKey(member) || survey.is(member, Report.Flag.MIGRATION_UNKNOWN)) {
+        if (!survey.targets().containsKey(member) || survey.hasFlag(member, Report.Flag.MIGRATION_UNKNOWN)) {
             throw new CommandRefusedException("the outcome of the migration of " + name + " on " + member
                     + " is unknown; check it, and resume with --migration retry or --migration skip");
         }
-        return migration.in(Migration.State.RUNNING);
+        return migration.withState(Migration.State.RUNNING);
     }
 
     /** Makes the members verify their files, restore modified ones, and retry a failed activation. */
     public Generation repair() {
-        Generation head = live();
+        Generation head = requireLiveHead();
         if (!head.phase().isFinal()) {
             throw new CommandRefusedException(
                     "cannot repair " + name + " during a rollout; wait for it, resume it, or roll it back");
         }
-        Progress progress = head.progress().retried();
+        Progress progress = head.progress().nextAttempt();
         return head.with(progress.commandedBy(
                 self, head.phase(), progress.waves(), progress.targets().updated(survey)));
     }
 
-    private Generation live() {
-        return ledger.live()
+    private Generation requireLiveHead() {
+        return ledger.liveHead()
                 .orElseThrow(() -> new CommandRefusedException(
                         name + " is not deployed; 'banyan deployment list' lists the deployments"));
     }
 
     private Generation requireUnfinished(String verb) {
-        Generation head = live();
+        Generation head = requireLiveHead();
         if (head.phase().isFinal()) {
             throw new CommandRefusedException(
                     "cannot " + verb + " " + name + ": its rollout has ended; start another with 'banyan deploy'");
@@ -404,24 +413,24 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 Optional.of(details));
     }
 
-    private Generation start(Intent intent, Progress.Phase phase, int limit) {
+    private Generation newGeneration(Intent intent, Progress.Phase phase, int switchLimit) {
         return new Generation(
                 intent,
-                new Commands(name, self, ledger, survey.running(intent.desired()))
-                        .initialProgress(phase, limit, targets()));
+                new Commands(name, self, ledger, survey.withHookFlagsOf(intent.desired()))
+                        .initialProgress(phase, switchLimit, targets()));
     }
 
-    private Progress initialProgress(Progress.Phase phase, int limit, Targets targets) {
+    private Progress initialProgress(Progress.Phase phase, int switchLimit, Targets targets) {
         Migration last = ledger.head().map(head -> head.progress().migration()).orElse(Migration.UNSUPPORTED);
         return new Progress(
                 new Progress.Turn(1, self, 0),
                 phase,
                 0,
                 false,
-                Waves.none(limit),
+                Waves.none(switchLimit),
                 targets.withSwitched(List.of()),
                 List.of(),
-                phase.isFinal() ? last.in(Migration.State.DONE) : last.planned(survey, targets, 0));
+                phase.isFinal() ? last.withState(Migration.State.DONE) : last.withPlannedRun(survey, targets, 0));
     }
 
     /** The targets of a new generation. Only a successful rollout counts as missed; after another, absent targets may be merely cut off. */
@@ -429,13 +438,13 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         return ledger.head()
                 .map(head ->
                         head.phase() == Progress.Phase.COMPLETE && head.intent().kind() == Intent.Kind.DEPLOY
-                                ? head.progress().targets().aged()
+                                ? head.progress().targets().withMissedIncremented()
                                 : head.progress().targets())
                 .orElse(Targets.NONE)
                 .updated(survey);
     }
 
-    public static String listed(List<String> members) {
+    public static String abbreviatedList(List<String> members) {
         return NameList.abbreviated(members, NAMES_MAX);
     }
 }

@@ -40,7 +40,7 @@ public record Content(
     }
 
     /** The version without its hooks and images, as it is stored and transferred. */
-    public Content files() {
+    public Content withoutApplication() {
         return with(Application.NONE);
     }
 

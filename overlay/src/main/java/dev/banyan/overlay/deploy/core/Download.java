@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** A member's attempts to download the files of one version. Guarded by its {@link Downloads}. */
 final class Download {
     /** The number of failed downloads after which the member reports a failure. It continues to try. */
-    private static final int ERRORS_MAX = 3;
+    private static final int FAILURES_MAX = 3;
 
     /** The number of unanswered requests after which a rollback uses a modified copy, and an image pull tries another source. */
     private static final int EXPECTED_REQUESTS_MAX = 3;
@@ -25,12 +25,12 @@ final class Download {
     SupplyPlan.Need need = SupplyPlan.Need.NONE;
     boolean receiving;
     long nextRequestNanos;
-    int requests;
+    int unansweredRequests;
 
     private final List<String> failedHolders = new ArrayList<>();
     private long waitingSinceNanos;
-    private long retryNanos;
-    private String error = "";
+    private long retryAtNanos;
+    private String lastFailure = "";
 
     Download(long nowNanos, Content content) {
         this.content = content;
@@ -40,13 +40,13 @@ final class Download {
     void reset(long nowNanos) {
         nextRequestNanos = nowNanos;
         waitingSinceNanos = nowNanos;
-        retryNanos = nowNanos;
-        requests = 0;
+        retryAtNanos = nowNanos;
+        unansweredRequests = 0;
         failedHolders.clear();
     }
 
     /** Records the need for a version. If several versions have these files, the version with the greatest need is kept. */
-    void want(Content version, SupplyPlan.Need versionNeed) {
+    void recordNeed(Content version, SupplyPlan.Need versionNeed) {
         if (versionNeed.compareTo(need) >= 0) {
             content = version;
             need = versionNeed;
@@ -54,21 +54,21 @@ final class Download {
     }
 
     /** Returns whether a request is due, and if so counts it as sent. */
-    boolean request(long nowNanos) {
+    boolean takeDueRequest(long nowNanos) {
         if (nowNanos < nextRequestNanos) {
             return false;
         }
-        requests++;
-        nextRequestNanos = nowNanos + Downloads.REQUEST_NANOS;
+        unansweredRequests++;
+        nextRequestNanos = nowNanos + Downloads.REQUEST_INTERVAL_NANOS;
         return true;
     }
 
-    void start() {
+    void transferStarted() {
         receiving = true;
-        requests = 0;
+        unansweredRequests = 0;
     }
 
-    void received(long nowNanos, String holder, Optional<String> failure) {
+    void transferEnded(long nowNanos, String holder, Optional<String> failure) {
         receiving = false;
         waitingSinceNanos = nowNanos;
         if (failure.isEmpty()) {
@@ -76,25 +76,25 @@ final class Download {
             need = SupplyPlan.Need.UNDECIDED;
             return;
         }
-        error = failure.get();
-        if (hasFailed()) {
+        lastFailure = failure.get();
+        if (hasFailedRepeatedly()) {
             failedHolders.remove(0);
         }
         failedHolders.add(holder);
-        retryNanos = nowNanos + (hasFailed() ? RETRY_NANOS : 0);
-        nextRequestNanos = retryNanos;
+        retryAtNanos = nowNanos + (hasFailedRepeatedly() ? RETRY_NANOS : 0);
+        nextRequestNanos = retryAtNanos;
     }
 
     SupplyPlan.Demand demand(long nowNanos) {
         SupplyPlan.Need needUnlessReceiving =
-                need == SupplyPlan.Need.LACKING && nowNanos < retryNanos ? SupplyPlan.Need.NONE : need;
+                need == SupplyPlan.Need.LACKING && nowNanos < retryAtNanos ? SupplyPlan.Need.NONE : need;
         return new SupplyPlan.Demand(
                 receiving ? SupplyPlan.Need.RECEIVING : needUnlessReceiving, List.copyOf(failedHolders));
     }
 
     /** Whether a download is likely to succeed soon. */
     boolean isExpected() {
-        return receiving || (requests <= EXPECTED_REQUESTS_MAX && !hasFailed());
+        return receiving || (unansweredRequests <= EXPECTED_REQUESTS_MAX && !hasFailedRepeatedly());
     }
 
     /** Whether the files are arriving, or are expected and no attempt has failed. */
@@ -103,15 +103,15 @@ final class Download {
     }
 
     boolean isUnavailable() {
-        return requests > REQUESTS_MAX;
+        return unansweredRequests > REQUESTS_MAX;
     }
 
-    private boolean hasFailed() {
-        return failedHolders.size() >= ERRORS_MAX;
+    private boolean hasFailedRepeatedly() {
+        return failedHolders.size() >= FAILURES_MAX;
     }
 
     Optional<String> failure() {
-        return Optional.of(error).filter(cause -> hasFailed());
+        return Optional.of(lastFailure).filter(cause -> hasFailedRepeatedly());
     }
 
     boolean isStalled(long nowNanos) {

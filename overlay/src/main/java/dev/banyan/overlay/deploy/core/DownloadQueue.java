@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DownloadQueue {
     /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */
-    static final long TURN_NANOS = Downloads.REQUEST_NANOS + Downloads.REQUEST_NANOS / 2;
+    static final long TURN_NANOS = Downloads.REQUEST_INTERVAL_NANOS + Downloads.REQUEST_INTERVAL_NANOS / 2;
 
     /** The number of repositories at the head of the queue that may have a turn. */
     static final int TURNS_MAX = 8;
@@ -27,7 +27,7 @@ public final class DownloadQueue {
         long turnStartNanos;
         boolean isReceiving;
 
-        boolean mayShareWith(Entry other) {
+        boolean mayShareLayerWith(Entry other) {
             return layers == null || other.layers == null || !Collections.disjoint(layers, other.layers);
         }
     }
@@ -36,7 +36,7 @@ public final class DownloadQueue {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     /** Queues a repository unless it is already queued, and returns whether it has a turn. */
-    public synchronized boolean take(long nowNanos, String name) {
+    public synchronized boolean requestTurn(long nowNanos, String name) {
         entries.computeIfAbsent(name, absent -> new Entry());
         for (String other : head()) {
             Entry entry = entries.get(other);
@@ -46,14 +46,14 @@ public final class DownloadQueue {
                 entries.put(other, entry);
             }
         }
-        grant(nowNanos);
+        grantTurns(nowNanos);
         return hasTurn(name);
     }
 
-    private void grant(long nowNanos) {
+    private void grantTurns(long nowNanos) {
         List<Entry> head = entries.values().stream().limit(TURNS_MAX).toList();
         for (Entry entry : head) {
-            if (!entry.hasTurn && head.stream().noneMatch(other -> other.hasTurn && other.mayShareWith(entry))) {
+            if (!entry.hasTurn && head.stream().noneMatch(other -> other.hasTurn && other.mayShareLayerWith(entry))) {
                 entry.hasTurn = true;
                 entry.turnStartNanos = nowNanos;
             }
@@ -61,11 +61,11 @@ public final class DownloadQueue {
     }
 
     /** Sets the digests of the large blobs that a queued repository downloads. */
-    public synchronized void identify(long nowNanos, String name, Set<String> layers) {
+    public synchronized void setLayers(long nowNanos, String name, Set<String> layers) {
         Entry entry = entries.get(name);
         if (entry != null) {
             entry.layers = layers;
-            grant(nowNanos);
+            grantTurns(nowNanos);
         }
     }
 
@@ -80,7 +80,7 @@ public final class DownloadQueue {
     }
 
     /** Records the start of a download. The repository keeps its turn until {@link #leave}. */
-    public synchronized void receiving(String name) {
+    public synchronized void downloadStarted(String name) {
         Entry entry = entries.get(name);
         if (entry != null) {
             entry.isReceiving = entry.hasTurn;
@@ -90,7 +90,7 @@ public final class DownloadQueue {
     /** Removes a repository that needs no further download, and returns whether it was queued. */
     public synchronized boolean leave(long nowNanos, String name) {
         boolean wasQueued = entries.remove(name) != null;
-        grant(nowNanos);
+        grantTurns(nowNanos);
         return wasQueued;
     }
 }

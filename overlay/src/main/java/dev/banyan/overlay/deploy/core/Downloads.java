@@ -16,22 +16,23 @@ import java.util.stream.Stream;
  */
 public final class Downloads {
     /** The interval at which a member asks for content. One request makes the root serve all members that lack the content. */
-    public static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
+    public static final long REQUEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** By {@link #key}, the most urgent first. */
     private Map<String, Download> downloads = new LinkedHashMap<>();
 
     static String key(Content content) {
-        return content.files().version();
+        return content.withoutApplication().version();
     }
 
     /** Sets the versions that the member needs, the most urgent first. {@code needs} tells whether the member lacks a version. */
-    public synchronized void want(long nowNanos, List<Content> versions, Function<Content, SupplyPlan.Need> needs) {
+    public synchronized void setWanted(
+            long nowNanos, List<Content> versions, Function<Content, SupplyPlan.Need> needs) {
         Map<String, Download> next = new LinkedHashMap<>();
         downloads.values().forEach(download -> download.need = SupplyPlan.Need.NONE);
         for (Content content : versions) {
             next.computeIfAbsent(key(content), key -> downloads.getOrDefault(key, new Download(nowNanos, content)))
-                    .want(content, needs.apply(content));
+                    .recordNeed(content, needs.apply(content));
         }
         // A transfer continues when its version is no longer needed, and a later generation may need that version
         // again.
@@ -42,9 +43,9 @@ public final class Downloads {
     }
 
     /** Forgets the requests and failures of some versions, but not a transfer in progress. */
-    public synchronized void retry(long nowNanos, Predicate<Content> which) {
+    public synchronized void resetAttempts(long nowNanos, Predicate<Content> condition) {
         downloads.values().stream()
-                .filter(download -> which.test(download.content))
+                .filter(download -> condition.test(download.content))
                 .forEach(download -> download.reset(nowNanos));
     }
 
@@ -58,10 +59,10 @@ public final class Downloads {
     }
 
     /** Returns whether a request for a version is due, and if so counts it as sent. */
-    synchronized boolean request(long nowNanos, Content content) {
+    synchronized boolean takeDueRequest(long nowNanos, Content content) {
         return downloads
                 .computeIfAbsent(key(content), key -> new Download(nowNanos, content))
-                .request(nowNanos);
+                .takeDueRequest(nowNanos);
     }
 
     /**
@@ -71,24 +72,25 @@ public final class Downloads {
     public synchronized Optional<Content> requestNext(long nowNanos) {
         return lackingDownloads()
                 .filter(download -> nowNanos >= download.nextRequestNanos)
-                .min(Comparator.comparingInt(download -> download.requests))
+                .min(Comparator.comparingInt(download -> download.unansweredRequests))
                 .filter(download ->
-                        lackingDownloads().noneMatch(other -> other.receiving) && download.request(nowNanos))
+                        lackingDownloads().noneMatch(other -> other.receiving) && download.takeDueRequest(nowNanos))
                 .map(download -> download.content);
     }
 
     /** Accepts a transfer, and returns its version; empty unless the announced version is lacking and not yet arriving. */
-    public synchronized Optional<Content> accept(Predicate<Content> isAnnounced) {
+    public synchronized Optional<Content> acceptTransfer(Predicate<Content> isAnnounced) {
         Optional<Download> accepted = lackingDownloads()
                 .filter(download -> !download.receiving && isAnnounced.test(download.content))
                 .findFirst();
-        accepted.ifPresent(Download::start);
+        accepted.ifPresent(Download::transferStarted);
         return accepted.map(download -> download.content);
     }
 
-    /** Ends an accepted transfer. After a success, the need is undecided until the next {@link #want}. */
-    public synchronized void received(long nowNanos, Content content, String holder, Optional<String> failure) {
-        read(content, download -> download).ifPresent(download -> download.received(nowNanos, holder, failure));
+    /** Ends an accepted transfer. After a success, the need is undecided until the next {@link #setWanted}. */
+    public synchronized void transferEnded(long nowNanos, Content content, String holder, Optional<String> failure) {
+        propertyOf(content, download -> download)
+                .ifPresent(download -> download.transferEnded(nowNanos, holder, failure));
     }
 
     public synchronized boolean isReceiving() {
@@ -96,39 +98,39 @@ public final class Downloads {
     }
 
     boolean isReceiving(Content content) {
-        return read(content, download -> download.receiving).orElse(false);
+        return propertyOf(content, download -> download.receiving).orElse(false);
     }
 
     /** The lacking version that is arriving, or else the most urgent one. */
-    public synchronized Optional<Content> current() {
+    public synchronized Optional<Content> currentVersion() {
         return lackingDownloads()
                 .min(Comparator.comparing(download -> !download.receiving))
                 .map(download -> download.content);
     }
 
-    /** Whether a version is the {@link #current} one, and is either arriving or expected soon with no failed attempt. */
+    /** Whether a version is the {@link #currentVersion} one, and is either arriving or expected soon with no failed attempt. */
     public synchronized boolean isImminent(Content content) {
-        return current().equals(Optional.of(content))
-                && read(content, Download::isImminent).orElse(false);
+        return currentVersion().equals(Optional.of(content))
+                && propertyOf(content, Download::isImminent).orElse(false);
     }
 
     /** Whether many requests for a version have had no response. The member continues to ask. */
     public boolean isUnavailable(Content content) {
-        return read(content, Download::isUnavailable).orElse(false);
+        return propertyOf(content, Download::isUnavailable).orElse(false);
     }
 
     /** The cause of the last failure, if several downloads of a version have failed. */
     public Optional<String> failure(Content content) {
-        return read(content, Download::failure).flatMap(cause -> cause);
+        return propertyOf(content, Download::failure).flatMap(cause -> cause);
     }
 
     /** The member's need for a version, as reported to the root; empty unless the version is wanted or arriving. */
     public Optional<SupplyPlan.Demand> demand(long nowNanos, Content content) {
-        return read(content, download -> download.demand(nowNanos));
+        return propertyOf(content, download -> download.demand(nowNanos));
     }
 
     /** Returns a property of a version's download; empty unless the version is wanted or arriving. */
-    synchronized <T> Optional<T> read(Content content, Function<Download, T> property) {
+    synchronized <T> Optional<T> propertyOf(Content content, Function<Download, T> property) {
         return Optional.ofNullable(downloads.get(key(content))).map(property);
     }
 }

@@ -30,7 +30,7 @@ public final class Driver {
     private static final int MISSED_SURVEYS_MIN = 3;
 
     /** The number of failures whose cause is stored in the record. For the others, the record only names the member. */
-    private static final int EXPLAINED_MAX = 3;
+    private static final int DETAILED_FAILURES_MAX = 3;
 
     /** A placeholder for the silent members of a wave that a former driver opened, if their names did not fit into the record. */
     private static final String UNNAMED = "(unnamed member)";
@@ -54,17 +54,17 @@ public final class Driver {
     /** The targets of each record that this driver has seen. A deployer that takes over counts those of its latest record. */
     private final List<Set<String>> targetSets = new ArrayList<>();
 
-    private final Set<String> wave = new TreeSet<>();
+    private final Set<String> waveMembers = new TreeSet<>();
 
-    private final Set<String> pending = new TreeSet<>();
+    private final Set<String> unfinishedInWave = new TreeSet<>();
     /** The members that have passed their health gate. */
     private final Set<String> switched = new TreeSet<>();
 
-    /** The members whose undecided health delays the rollout. Valid only in the step that directly follows {@link #awaitedStep}. */
-    private Set<String> awaited = new TreeSet<>();
+    /** The members whose undecided health delays the rollout. Valid only in the step that directly follows {@link #awaitingHealthStep}. */
+    private Set<String> awaitingHealth = new TreeSet<>();
 
-    private long awaitedStep;
-    private long steps;
+    private long awaitingHealthStep;
+    private long stepCount;
 
     private @Nullable Silence migratorSilence;
     private OptionalLong bakeStartNanos = OptionalLong.empty();
@@ -72,7 +72,7 @@ public final class Driver {
     private OptionalLong waveEndNanos = OptionalLong.empty();
 
     /** Whether so many targets have learned of this driver's takeover that the former driver can start no wave. */
-    private boolean hasFenced;
+    private boolean hasFencedFormerDriver;
 
     /** @param deployers the names in {@code banyan.deploy.from}, in upper or lower case */
     public Driver(Set<String> deployers) {
@@ -80,37 +80,37 @@ public final class Driver {
     }
 
     /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a phase that needs a driver. */
-    public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
-        steps++;
-        Survey survey = raw.relativeTo(head);
+    public Optional<Progress> step(long nowNanos, Generation head, Survey rawSurvey) {
+        stepCount++;
+        Survey survey = rawSurvey.relativeTo(head);
         if (survey.isOutdated()) {
             return Optional.empty();
         }
         Progress progress = head.progress();
         Strategy.Gate gate = head.intent().strategy().gate();
         Quorum quorum = Quorum.of(head, survey);
-        hasFenced |= !progress.turn().isTakeover()
-                || quorum.without(behindTakeover(survey).size()).mayTakeOver();
+        hasFencedFormerDriver |= !progress.turn().isTakeover()
+                || quorum.withSilent(obeyingFormerDriver(survey).size()).mayTakeOver();
         trackWave(head, survey);
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
-        rememberTargets(progress.targets().counted());
+        rememberTargets(progress.targets().countedNames());
         // A successor may compute its quorum from any earlier set of targets, so enough of every set must respond.
         boolean lacksQuorum = isDeployerSilent(survey)
-                && !targetSets.stream().allMatch(set -> Quorum.reachesShare(gate, set, survey));
+                && !targetSets.stream().allMatch(set -> Quorum.haveEnoughResponded(gate, set, survey));
         if (isCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
             bakeStartNanos = OptionalLong.empty();
         }
         List<Failure> failures = failures(nowNanos, head, survey);
         for (Failure failure : failures) {
-            pending.remove(failure.member());
+            unfinishedInWave.remove(failure.member());
             switched.remove(failure.member());
         }
         if (failures.size() > gate.maxFailures()) {
-            return Optional.of(stop(head, targets, failures));
+            return Optional.of(stopAfterFailure(head, targets, failures));
         }
-        if (!progress.phase().isDriven()) {
+        if (!progress.phase().isAdvancing()) {
             return failures.equals(progress.failures())
                     ? Optional.empty()
                     : Optional.of(progress.step(progress.phase(), progress.waves(), progress.targets(), failures));
@@ -119,10 +119,10 @@ public final class Driver {
             return awaitMigration(nowNanos, head, survey, failures);
         }
         boolean isReachable = !survey.targets().isEmpty()
-                && gate.isReachable(survey.targets().size(), targets.known())
+                && gate.isReachable(survey.targets().size(), targets.knownCount())
                 && !lacksQuorum
-                && (hasFenced || quorum.mayTakeOver());
-        if (isReachable && hasFenced && pending.isEmpty()) {
+                && (hasFencedFormerDriver || quorum.mayTakeOver());
+        if (isReachable && hasFencedFormerDriver && unfinishedInWave.isEmpty()) {
             Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
             if (next.isPresent()) {
                 return next;
@@ -135,7 +135,7 @@ public final class Driver {
                 : Optional.of(progress.step(
                         phase,
                         progress.waves(),
-                        pending.isEmpty() && !lacksQuorum ? targets : progress.targets(),
+                        unfinishedInWave.isEmpty() && !lacksQuorum ? targets : progress.targets(),
                         failures));
     }
 
@@ -154,35 +154,35 @@ public final class Driver {
             openWave(
                     waves.count(),
                     head.progress().targets().missed().entrySet().stream()
-                            .filter(target ->
-                                    head.admits(target.getKey()) && (target.getValue() == 0 || !waves.forEveryone()))
+                            .filter(target -> head.isInOpenWave(target.getKey())
+                                    && (target.getValue() == 0 || !waves.forEveryone()))
                             .map(Map.Entry::getKey)
                             .toList());
-            if (wave.size() < waves.open().hashes().size()) {
-                pending.add(UNNAMED);
+            if (waveMembers.size() < waves.open().hashes().size()) {
+                unfinishedInWave.add(UNNAMED);
             }
         }
-        if (waves.forEveryone() || pending.contains(UNNAMED)) {
+        if (waves.forEveryone() || unfinishedInWave.contains(UNNAMED)) {
             for (String member : survey.targets().keySet()) {
-                if (head.admits(member) && wave.add(member)) {
-                    pending.add(member);
+                if (head.isInOpenWave(member) && waveMembers.add(member)) {
+                    unfinishedInWave.add(member);
                 }
             }
-            if (wave.size() >= waves.open().hashes().size()) {
-                pending.remove(UNNAMED);
+            if (waveMembers.size() >= waves.open().hashes().size()) {
+                unfinishedInWave.remove(UNNAMED);
             }
         }
-        pending.removeIf(member -> Optional.ofNullable(survey.reports().get(member))
-                .filter(report -> report.state().hasPassed() || report.state() == Report.State.OTHER)
+        unfinishedInWave.removeIf(member -> Optional.ofNullable(survey.reports().get(member))
+                .filter(report -> report.state().hasPassedGate() || report.state() == Report.State.OTHER)
                 .isPresent());
     }
 
     private void trackSwitched(Progress progress, Survey survey) {
         switched.addAll(progress.targets().switched());
         survey.reports().forEach((member, report) -> {
-            if (report.state().hasPassed()) {
+            if (report.state().hasPassedGate()) {
                 switched.add(member);
-            } else if (!report.state().follows()) {
+            } else if (!report.state().isTarget()) {
                 switched.remove(member);
             }
         });
@@ -197,11 +197,11 @@ public final class Driver {
         if (report.is(Report.Flag.MIGRATION_FAILED)) {
             // All members depend on the migration, so its failure is never tolerated.
             Failure failure = new Failure(migration.member(), 0, report.detail(), report.output());
-            return Optional.of(stop(
+            return Optional.of(stopAfterFailure(
                             head,
                             progress.targets(),
                             Stream.concat(Stream.of(failure), failures.stream()).toList())
-                    .with(migration.in(Migration.State.FAILED)));
+                    .with(migration.withState(Migration.State.FAILED)));
         }
         boolean isBusy = report.is(Report.Flag.MIGRATING) || report.state() == Report.State.FETCHING;
         migratorSilence = migratorSilence == null || isBusy ? new Silence(nowNanos, 0) : migratorSilence.continued();
@@ -214,7 +214,7 @@ public final class Driver {
                         progress.waves(),
                         progress.targets(),
                         failures)
-                .with(migration.in(isDone ? Migration.State.DONE : Migration.State.UNKNOWN)));
+                .with(migration.withState(isDone ? Migration.State.DONE : Migration.State.UNKNOWN)));
     }
 
     /**
@@ -226,19 +226,19 @@ public final class Driver {
         survey.targets().forEach((member, report) -> {
             if (report.is(Report.Flag.SUSPECT)) {
                 undecided.add(member);
-            } else if (report.state().hasPassed() || report.state() == Report.State.STAGED) {
+            } else if (report.state().hasPassedGate() || report.state() == Report.State.STAGED) {
                 undecided.remove(member);
             }
         });
-        if (!awaited.isEmpty() && awaitedStep == steps - 1) {
-            undecided.removeIf(member -> !awaited.contains(member) && !staysSilent(member));
+        if (!awaitingHealth.isEmpty() && awaitingHealthStep == stepCount - 1) {
+            undecided.removeIf(member -> !awaitingHealth.contains(member) && !hasMissedSeveralSurveys(member));
         }
-        awaited = undecided;
-        awaitedStep = steps;
+        awaitingHealth = undecided;
+        awaitingHealthStep = stepCount;
         return undecided.isEmpty();
     }
 
-    private boolean staysSilent(String member) {
+    private boolean hasMissedSeveralSurveys(String member) {
         Silence silence = silences.get(member);
         return silence != null && silence.surveys() > 1;
     }
@@ -246,23 +246,23 @@ public final class Driver {
     private void openWave(int number, List<String> members) {
         waveNumber = number;
         waveEndNanos = OptionalLong.empty();
-        wave.clear();
-        wave.addAll(members);
-        pending.clear();
-        pending.addAll(members);
+        waveMembers.clear();
+        waveMembers.addAll(members);
+        unfinishedInWave.clear();
+        unfinishedInWave.addAll(members);
     }
 
     /** Whether too few members outside the wave respond, so that silence is no evidence against the version. */
     private boolean isCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
         int responding = (int) survey.targets().keySet().stream()
-                .filter(member -> !pending.contains(member))
+                .filter(member -> !unfinishedInWave.contains(member))
                 .count();
-        return !gate.isReachable(responding, targets.known() - pending.size());
+        return !gate.isReachable(responding, targets.knownCount() - unfinishedInWave.size());
     }
 
     /** Whether a silent deployer may have taken over, with the silent targets as its quorum. An abort would undo its rollout. */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
-        return isDeployerSilent(survey) && quorum.others().mayTakeOver();
+        return isDeployerSilent(survey) && quorum.ofOtherPartition().mayTakeOver();
     }
 
     private boolean isDeployerSilent(Survey survey) {
@@ -271,12 +271,12 @@ public final class Driver {
     }
 
     /** The targets that would still obey a former driver. */
-    private static List<String> behindTakeover(Survey survey) {
-        return survey.where(report -> report.state().follows() && report.is(Report.Flag.FORMER_DRIVER));
+    private static List<String> obeyingFormerDriver(Survey survey) {
+        return survey.membersWhere(report -> report.state().isTarget() && report.is(Report.Flag.FORMER_DRIVER));
     }
 
     /** The recorded failures, plus the failures that {@code members} report in the survey. */
-    static List<Failure> withReported(Generation head, List<String> members, Survey survey) {
+    static List<Failure> failuresWithReported(Generation head, List<String> members, Survey survey) {
         Map<String, Failure> failures = recordedFailures(head);
         survey.reports().forEach((member, report) -> {
             if (members.contains(member)) {
@@ -296,9 +296,9 @@ public final class Driver {
 
     private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
         Map<String, Failure> failures = recordedFailures(head);
-        Set<String> silent = new TreeSet<>(pending);
-        silent.addAll(survey.in(Report.State.BEHIND));
-        silent.addAll(behindTakeover(survey));
+        Set<String> silent = new TreeSet<>(unfinishedInWave);
+        silent.addAll(survey.membersIn(Report.State.BEHIND));
+        silent.addAll(obeyingFormerDriver(survey));
         switched.stream()
                 .filter(member -> !survey.reports().containsKey(member))
                 .forEach(silent::add);
@@ -306,7 +306,7 @@ public final class Driver {
             Report.State state = report.state();
             if (state == Report.State.FAILED
                     || report.is(Report.Flag.STALLED)
-                    || (state == Report.State.REFUSED && pending.contains(member))) {
+                    || (state == Report.State.REFUSED && unfinishedInWave.contains(member))) {
                 addFailure(failures, member, report.detail(), report.output());
             } else if (state == Report.State.ACTIVATING
                     || state == Report.State.FETCHING
@@ -339,13 +339,13 @@ public final class Driver {
         if (failures.size() <= FAILURES_MAX) {
             failures.putIfAbsent(
                     failure.member(),
-                    failures.size() < EXPLAINED_MAX
+                    failures.size() < DETAILED_FAILURES_MAX
                             ? failure
                             : new Failure(failure.member(), failure.wave(), "", List.of()));
         }
     }
 
-    private static Progress stop(Generation head, Targets targets, List<Failure> failures) {
+    private static Progress stopAfterFailure(Generation head, Targets targets, List<Failure> failures) {
         Progress.Phase phase =
                 head.intent().strategy().gate().rollsBack() ? Progress.Phase.ABORTED : Progress.Phase.FAILED;
         return head.progress().step(phase, head.progress().waves().closed(), targets, failures);
@@ -359,9 +359,9 @@ public final class Driver {
         Map<String, Report> unfinished = survey.targets();
         failures.forEach(failure -> unfinished.remove(failure.member()));
         List<Report> passed = unfinished.values().stream()
-                .filter(report -> report.state().hasPassed())
+                .filter(report -> report.state().hasPassedGate())
                 .toList();
-        unfinished.values().removeIf(report -> report.state().hasPassed());
+        unfinished.values().removeIf(report -> report.state().hasPassedGate());
         if (unfinished.isEmpty()) {
             // The canaries may have been all targets.
             if (!passed.isEmpty()
@@ -382,21 +382,21 @@ public final class Driver {
             }
             return Optional.of(
                     passed.isEmpty()
-                            ? stop(head, targets, failures)
+                            ? stopAfterFailure(head, targets, failures)
                             : progress.step(
                                     Progress.Phase.COMPLETE, progress.waves().closed(), targets, failures));
         }
         if (waveEndNanos.isEmpty()) {
             waveEndNanos = OptionalLong.of(nowNanos);
         }
-        List<String> staged = survey.in(Report.State.STAGED).stream()
+        List<String> staged = survey.membersIn(Report.State.STAGED).stream()
                 .filter(unfinished::containsKey)
                 .toList();
         boolean isStaging = waveNumber == 0 && staged.size() < unfinished.size();
         if (staged.isEmpty()
                 || isStaging
-                || !survey.in(Report.State.ACTIVATING).isEmpty()
-                || behindTakeover(survey).stream().anyMatch(unfinished::containsKey)) {
+                || !survey.membersIn(Report.State.ACTIVATING).isEmpty()
+                || obeyingFormerDriver(survey).stream().anyMatch(unfinished::containsKey)) {
             return Optional.empty();
         }
         boolean anyChecked = survey.targets().values().stream().anyMatch(report -> report.is(Report.Flag.CHECKED));
@@ -419,27 +419,29 @@ public final class Driver {
         }
         Migration migration = progress.migration();
         if (migration.state() == Migration.State.PLANNED) {
-            migration = migration.member().isEmpty() ? migration.planned(survey, targets, migration.run()) : migration;
+            migration = migration.member().isEmpty()
+                    ? migration.withPlannedRun(survey, targets, migration.run())
+                    : migration;
             if (!migration.member().isEmpty()) {
                 return Optional.of(progress.step(Progress.Phase.RUNNING, progress.waves(), targets, failures)
-                        .with(migration.in(Migration.State.RUNNING)));
+                        .with(migration.withState(Migration.State.RUNNING)));
             }
         }
         return Optional.of(
                 progress.step(Progress.Phase.RUNNING, startWave(head, survey, staged, canaries), targets, failures)
-                        .with(migration.in(Migration.State.DONE)));
+                        .with(migration.withState(Migration.State.DONE)));
     }
 
     private Waves startWave(Generation head, Survey survey, List<String> staged, int canaries) {
         Strategy strategy = head.intent().strategy();
         Waves waves =
-                canaries > 0 ? head.progress().waves() : head.progress().waves().promote();
+                canaries > 0 ? head.progress().waves() : head.progress().waves().afterPromotion();
         int size = strategy.waveSize(survey.targets().size());
         List<String> members = canaries > 0
                 ? WavePlanner.canaries(staged, canaries, strategy, survey)
-                : WavePlanner.next(staged, size, strategy, survey);
+                : WavePlanner.nextWave(staged, size, strategy, survey);
         openWave(waves.count() + 1, members);
         int limit = size == 0 && strategy.bySite() ? Math.max(waves.limit(), members.size()) : size;
-        return waves.next(head.id(), members, canaries <= 0 && limit == 0, limit);
+        return waves.withNextWave(head.id(), members, canaries <= 0 && limit == 0, limit);
     }
 }

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
  * @param matches whether a selector matches the member
  */
 public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
-    public static final String DEFAULT = "default";
+    public static final String DEFAULT_DISPLAY_NAME = "default";
 
     /** The environments of a name that has never been deployed. */
     public static final Environments NONE = new Environments(new TreeMap<>(), selector -> false);
 
-    public static String text(String environment) {
-        return environment.isEmpty() ? DEFAULT : environment;
+    public static String displayName(String environment) {
+        return environment.isEmpty() ? DEFAULT_DISPLAY_NAME : environment;
     }
 
     public Ledger ledger(String environment) {
@@ -29,7 +29,7 @@ public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> 
     public List<String> selecting() {
         return ledgers.keySet().stream()
                 .filter(environment -> ledger(environment)
-                        .live()
+                        .liveHead()
                         .filter(head -> matches.test(head.selector()) || matches.test(head.lastStableSelector()))
                         .isPresent())
                 .toList();

@@ -20,35 +20,35 @@ import org.jspecify.annotations.Nullable;
 public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
-        /** Looks for a version, and reads its files if {@code verify} is set. The result arrives as {@link #inspected}. */
+        /** Looks for a version, and reads its files if {@code verify} is set. The result arrives as {@link #inspectionEnded}. */
         void inspect(long number, Content content, boolean verify);
 
         /** Requests a version that a generation needs. The request may be lost. */
         void request(Content content, String generation);
 
         /** Sends a request to the root's {@link Permits}. May be lost. */
-        void permit(Permits.Request request);
+        void requestPermit(Permits.Request request);
 
         /** Stores the activation on disk, synchronously. */
         void save(Installed installed);
 
-        /** Switches atomically and runs the hook, unless {@link Installed#run} already has a result. The result arrives as {@link #activated}. */
+        /** Switches atomically and runs the hook, unless {@link Installed#run} already has a result. The result arrives as {@link #activationStepEnded}. */
         void activate(Installed installed, Intent intent);
 
-        /** Runs the hook {@code before-switch} or {@code after-healthy}. The result arrives as {@link #activated}. */
+        /** Runs the hook {@code before-switch} or {@code after-healthy}. The result arrives as {@link #activationStepEnded}. */
         void run(Program hook, Installed installed, Intent intent);
 
         /** Ends the hook that {@link #activate} or {@link #run} has started, and its child processes. The hook's result still arrives. */
-        void cancel();
+        void cancelHook();
 
-        /** Stores {@link #stored} and, only if that succeeds, runs the migration. The result arrives as {@link #migrated}. */
+        /** Stores {@link #stored} and, only if that succeeds, runs the migration. The result arrives as {@link #migrationEnded}. */
         void migrate(Intent intent, String previousVersion);
 
-        /** Runs the health check once. The result arrives as {@link #checked}. */
-        void check(long number, Installed installed, Intent intent);
+        /** Runs the health check once. The result arrives as {@link #healthCheckEnded}. */
+        void checkHealth(long number, Installed installed, Intent intent);
 
         /** Deletes the stored activation, and the versions too if {@code deleteFiles} is set. */
-        void forget(boolean deleteFiles);
+        void forgetDeployment(boolean deleteFiles);
     }
 
     /** The hooks and the health check, as configured in {@code banyan.receive}. {@code HOOK} is the hook that runs after the switch. */
@@ -80,7 +80,7 @@ public final class Follower {
         /** Whether the member runs a program for a version, because either the member's settings or the version define it. */
         public boolean has(Program program, Content version) {
             return has(program)
-                    || (runsApplicationHooks && version.application().defines(program));
+                    || (runsApplicationHooks && version.application().definesHook(program));
         }
 
         /**
@@ -89,19 +89,19 @@ public final class Follower {
          *
          * @param isFallback whether the member runs the version or must return to it; its own programs are then accepted as substitutes
          */
-        public List<Program> unmet(Content version, boolean isFallback) {
+        public List<Program> skippedHooks(Content version, boolean isFallback) {
             return Stream.of(Program.values())
-                    .filter(program -> version.application().defines(program)
+                    .filter(program -> version.application().definesHook(program)
                             && !runsApplicationHooks
                             && !(isFallback && has(program)))
                     .toList();
         }
 
         /** Adds the flags that tell which programs the member has. */
-        public Report describe(Report report) {
-            return report.with(Report.Flag.CHECKED, has(Program.HOOK) || has(Program.HEALTH_CHECK))
-                    .with(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT))
-                    .with(Report.Flag.APPLICATION_HOOKS, runsApplicationHooks);
+        public Report addFlagsTo(Report report) {
+            return report.withFlagIf(Report.Flag.CHECKED, has(Program.HOOK) || has(Program.HEALTH_CHECK))
+                    .withFlagIf(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT))
+                    .withFlagIf(Report.Flag.APPLICATION_HOOKS, runsApplicationHooks);
         }
     }
 
@@ -157,13 +157,13 @@ public final class Follower {
 
     private Environments environments = Environments.NONE;
     private String environment;
-    private List<Generation> heads = List.of();
+    private List<Generation> lastGenerationsOfAuthors = List.of();
     private Lineage lineage;
     private boolean isTarget;
     private @Nullable Goal goal;
 
     /** The stored state from which the goal was computed; null if the records or labels have changed since. */
-    private @Nullable Stored planned;
+    private @Nullable Stored stateOfGoal;
 
     public Follower(long nowNanos, String self, Programs programs, Stored stored, Actions actions) {
         this.self = self;
@@ -189,9 +189,9 @@ public final class Follower {
         environments = next;
         List<String> selecting = next.selecting();
         environment = selecting.size() == 1 ? selecting.get(0) : environment;
-        heads = authorHeads.apply(environment);
-        lineage = lineage.at(lineage.generation(), ledger(), heads);
-        planned = null;
+        lastGenerationsOfAuthors = authorHeads.apply(environment);
+        lineage = lineage.movedTo(lineage.generation(), ledger(), lastGenerationsOfAuthors);
+        stateOfGoal = null;
     }
 
     private Ledger ledger() {
@@ -213,17 +213,17 @@ public final class Follower {
         return new Stored(switcher.installed(), lineage, environment, migrator.runs());
     }
 
-    public void inspected(long number, Inspection result) {
-        staging.inspected(number, result);
+    public void inspectionEnded(long number, Inspection result) {
+        staging.inspectionEnded(number, result);
     }
 
     /** Inspects the member's versions again, to detect drift. A verification also runs the health check. */
-    public void refresh(boolean verify) {
+    public void inspectAgain(boolean verify) {
         if (!switcher.isSwitching()) {
-            staging.refresh(verify);
+            staging.inspectAgain(verify);
         }
         if (verify) {
-            switcher.health.verify();
+            switcher.health.requestVerification();
         }
     }
 
@@ -233,40 +233,40 @@ public final class Follower {
     }
 
     /** Ends a transfer that {@link #downloads} has accepted. */
-    public void received(long nowNanos, Content content, String holder, Optional<String> failure) {
-        staging.received(nowNanos, content, holder, failure);
+    public void transferEnded(long nowNanos, Content content, String holder, Optional<String> failure) {
+        staging.transferEnded(nowNanos, content, holder, failure);
     }
 
-    public void permitted(long nowNanos, Permits.Request request, Permits.Reply reply) {
-        switcher.permit.replied(nowNanos, request, reply);
+    public void permitReplied(long nowNanos, Permits.Request request, Permits.Reply reply) {
+        switcher.permit.replyReceived(nowNanos, request, reply);
     }
 
-    public void activated(long nowNanos, Result result) {
+    public void activationStepEnded(long nowNanos, Result result) {
         switcher.hookEnded(nowNanos, result);
     }
 
-    public void checked(long nowNanos, long number, Result result) {
-        switcher.checked(nowNanos, number, result);
+    public void healthCheckEnded(long nowNanos, long number, Result result) {
+        switcher.healthCheckEnded(nowNanos, number, result);
     }
 
     /** Whether a failure of the running health check would be reported, rather than only counted. */
-    public boolean isCheckDecisive(long nowNanos) {
-        return switcher.isCheckDecisive(nowNanos);
+    public boolean wouldReportCheckFailure(long nowNanos) {
+        return switcher.wouldReportCheckFailure(nowNanos);
     }
 
     /** Records the end of the migration. {@code isKnown} is false if the hook was killed, so that its outcome is unknown. */
-    public void migrated(Result result, boolean isKnown) {
-        migrator.ended(result, isKnown);
+    public void migrationEnded(Result result, boolean isKnown) {
+        migrator.migrationEnded(result, isKnown);
     }
 
     private void save(Installed next) {
-        lineage = lineage.at(next.generation(), ledger(), heads);
+        lineage = lineage.movedTo(next.generation(), ledger(), lastGenerationsOfAuthors);
         actions.save(next);
     }
 
     /** Takes the steps that are due, and returns the latest time for the next call, or {@link TreeProtocol#NEVER}. */
     public long reconcile(long nowNanos) {
-        if (!stored().equals(planned)) {
+        if (!stored().equals(stateOfGoal)) {
             updateGoal();
         }
         Goal currentGoal = goal;
@@ -280,7 +280,7 @@ public final class Follower {
                 && migration.member().equals(self)
                 && programs.has(
                         Program.BEFORE_ROLLOUT, currentGoal.head().intent().desired())
-                && staging.has(currentGoal, currentGoal.head().intent().desired(), switcher.installed())) {
+                && staging.canActivate(currentGoal, currentGoal.head().intent().desired(), switcher.installed())) {
             migrator.start(
                     currentGoal.head(),
                     switcher.installed().map(last -> last.content().version()).orElse(""));
@@ -289,7 +289,7 @@ public final class Follower {
     }
 
     private void updateGoal() {
-        planned = stored();
+        stateOfGoal = stored();
         Optional<Installed> installed = switcher.installed();
         // A member in two environments switches only to undo a deployment of its own environment.
         Optional<Goal> next = Goal.of(ledger(), self, installed, environments.matches())
@@ -299,11 +299,11 @@ public final class Follower {
                                         .filter(last -> currentGoal.undoes(ledger(), last, environments.matches()))
                                         .isPresent()));
         isTarget = next.isPresent();
-        goal = next.filter(currentGoal -> obstacle().isEmpty()).orElse(null);
+        goal = next.filter(currentGoal -> reasonNotToFollow().isEmpty()).orElse(null);
     }
 
     /** The reason why a target must not follow the head of the ledger. */
-    private Optional<String> obstacle() {
+    private Optional<String> reasonNotToFollow() {
         if (lineage.isAheadOf(ledger())) {
             return Optional.of("runs a generation whose record is no longer valid; deploy again");
         }
@@ -327,19 +327,19 @@ public final class Follower {
                 && environments.selecting().isEmpty();
         long wakeNanos = switcher.windDown(nowNanos, ledger().head(), deletes);
         // A member that kept its files in an earlier removal must still delete them in a later purge.
-        if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.precedes(removal))) {
-            lineage = lineage.at(removal.id(), ledger(), heads);
+        if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.hasYetToActOn(removal))) {
+            lineage = lineage.movedTo(removal.id(), ledger(), lastGenerationsOfAuthors);
             switcher.forget();
-            actions.forget(deletes);
+            actions.forgetDeployment(deletes);
         }
         return wakeNanos;
     }
 
-    /** The versions that must not be pruned, besides those of {@link Ledger#retained}. */
-    public List<Content> pinned() {
+    /** The versions that must not be pruned, besides those of {@link Ledger#retainedVersions}. */
+    public List<Content> pinnedVersions() {
         Stream<Content> own = switcher
                 .installed()
-                .filter(last -> ledger().live().isPresent())
+                .filter(last -> ledger().liveHead().isPresent())
                 .stream()
                 .flatMap(last -> Stream.of(
                         Optional.of(last.content()),
@@ -348,21 +348,21 @@ public final class Follower {
                                 .filter(version ->
                                         !version.application().hooks().isEmpty())))
                 .flatMap(Optional::stream);
-        return Stream.concat(own, Stream.ofNullable(goal).flatMap(Goal::needed))
+        return Stream.concat(own, Stream.ofNullable(goal).flatMap(Goal::neededVersions))
                 .distinct()
                 .toList();
     }
 
     /** The member's state, as of the last {@link #reconcile}. */
     public Report report(long nowNanos) {
-        FollowerReport reports = new FollowerReport(nowNanos, ledger(), switcher, staging);
+        FollowerReporter reports = new FollowerReporter(nowNanos, ledger(), switcher, staging);
         Report report = goal == null
-                ? reports.idle(obstacle().filter(any -> isTarget))
-                : migrator.describe(reports.of(goal), goal.head());
-        return programs.describe(report)
-                .with(Report.Flag.DOWN, switcher.isDown())
-                .with(Report.Flag.SUSPECT, goal != null && switcher.isSuspect())
-                .with(
+                ? reports.reportWithoutGoal(reasonNotToFollow().filter(any -> isTarget))
+                : migrator.addStateTo(reports.reportForGoal(goal), goal.head());
+        return programs.addFlagsTo(report)
+                .withFlagIf(Report.Flag.DOWN, switcher.isDown())
+                .withFlagIf(Report.Flag.SUSPECT, goal != null && switcher.isSuspect())
+                .withFlagIf(
                         Report.Flag.VERIFYING,
                         staging.isVerifying()
                                 || (goal != null && switcher.isSuspect() && switcher.health.isVerifying()));

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  */
 public record FollowerSnapshot(Environments environments, String environment, boolean isTarget, Report report) {
     /** The report, if the member is a target in the given environment. */
-    public Optional<Report> in(String askedEnvironment) {
+    public Optional<Report> reportIfTargetIn(String askedEnvironment) {
         return Optional.of(report).filter(own -> isTarget && environment.equals(askedEnvironment));
     }
 
@@ -22,7 +22,7 @@ public record FollowerSnapshot(Environments environments, String environment, bo
      * @param scope for a survey about an abort or a rollback, the selector of the members that are to revert
      */
     public Report respond(String askedEnvironment, String selector, Optional<String> scope) {
-        if (scope.isPresent() && in(askedEnvironment).isPresent()) {
+        if (scope.isPresent() && reportIfTargetIn(askedEnvironment).isPresent()) {
             return report;
         }
         String token = environments
@@ -31,20 +31,20 @@ public record FollowerSnapshot(Environments environments, String environment, bo
                 .map(Generation::token)
                 .orElse("");
         if (!environments.matches().test(selector)) {
-            boolean mayReturn = scope.filter(environments.matches()).isPresent()
+            boolean mayRevert = scope.filter(environments.matches()).isPresent()
                     && !report.version().isEmpty();
-            return new Report(Report.State.OTHER, mayReturn ? token : "", "", "", List.of(), new TreeSet<>());
+            return new Report(Report.State.OTHER, mayRevert ? token : "", "", "", List.of(), new TreeSet<>());
         }
         Optional<String> other = environments.selecting().stream()
                 .filter(one -> !one.equals(askedEnvironment))
                 .findFirst();
         if (other.isPresent()) {
-            String detail = "its labels match the environments " + Environments.text(other.get()) + " and "
-                    + Environments.text(askedEnvironment) + "; change its labels or a selector";
+            String detail = "its labels match the environments " + Environments.displayName(other.get()) + " and "
+                    + Environments.displayName(askedEnvironment) + "; change its labels or a selector";
             return new Report(Report.State.REFUSED, "", report.version(), detail, List.of(), new TreeSet<>())
-                    .with(Report.Flag.OVERLAP, true);
+                    .withFlagIf(Report.Flag.OVERLAP, true);
         }
-        return in(askedEnvironment)
+        return reportIfTargetIn(askedEnvironment)
                 .orElseGet(
                         () -> new Report(Report.State.BEHIND, token, report.version(), "", List.of(), report.flags()));
     }

@@ -58,7 +58,7 @@ public record Generation(Intent intent, Progress progress) {
         return Optional.of(intent.scope()).filter(scope -> reverts());
     }
 
-    public boolean admits(String member) {
+    public boolean isInOpenWave(String member) {
         return progress.waves().forEveryone() || progress.waves().open().contains(id(), member);
     }
 
@@ -69,18 +69,18 @@ public record Generation(Intent intent, Progress progress) {
     /** Merges two copies of one generation, keeping the later progress. */
     Generation merge(Generation other) {
         // An earlier release of Banyan rewrites an intent without the fields that it does not know.
-        boolean isComplete =
+        boolean hasAllFields =
                 intent.details().isPresent() && other.intent.attribution().equals(Attribution.NONE);
         return new Generation(
-                isComplete ? intent : other.intent,
+                hasAllFields ? intent : other.intent,
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 
     /** Whether the driver of {@code started} is still in charge: generation, epoch and driver are unchanged, and a driver is needed. */
-    public boolean isDrivenAs(Generation started) {
+    public boolean hasSameDriverAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())
-                && phase().isWatched()
+                && phase().needsDriver()
                 && progress.turn().epoch() == turn.epoch()
                 && progress.turn().driver().equals(turn.driver());
     }

@@ -27,11 +27,11 @@ record Goal(
 
     /** The goal of a member; empty if the deployment does not apply to it. */
     static Optional<Goal> of(Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matches) {
-        Generation head = ledger.live().orElse(null);
+        Generation head = ledger.liveHead().orElse(null);
         if (head == null) {
             return Optional.empty();
         }
-        Optional<Content> stable = ledger.stable().of(matches);
+        Optional<Content> stable = ledger.stable().versionFor(matches);
         // A member returns to its sent version only if a generation of this ledger replaced that version.
         Optional<Content> fallback = stable.or(() -> installed
                 .filter(last -> ledger.find(last.generation()).isPresent())
@@ -48,11 +48,11 @@ record Goal(
                     head, stable, fallback, fallback, false, false, head.reverts() || !isSelected, head.token()));
         }
         Optional<Content> desired = Optional.of(head.intent().desired());
-        boolean admitted = head.admits(self);
+        boolean admitted = head.isInOpenWave(self);
         Optional<Content> run = admitted
                 ? desired
                 : installed
-                        .filter(last -> last.is(desired.get(), Installed.Outcome.HEALTHY)
+                        .filter(last -> last.matches(desired.get(), Installed.Outcome.HEALTHY)
                                 || (!isUndoing && keepsVersion(ledger, head, last)))
                         .map(Installed::content)
                         .or(() -> fallback.filter(any -> isUndoing
@@ -94,7 +94,7 @@ record Goal(
                                 && !one.reverts()
                                 && one.phase() == Progress.Phase.COMPLETE);
         return (fallback.isPresent() || (head.reverts() && !isLeftOut))
-                && fallback.filter(content -> last.is(content, Installed.Outcome.HEALTHY))
+                && fallback.filter(content -> last.matches(content, Installed.Outcome.HEALTHY))
                         .isEmpty()
                 && ledger.generations().stream()
                         .filter(one -> one.reverts()
@@ -118,7 +118,7 @@ record Goal(
      * Whether a modified copy of the target is downloaded again. An abort uses the modified copy, because it must be fast. A rollback uses it
      * once a download is no longer expected, because an intact copy may no longer exist.
      */
-    boolean replacesModified(boolean isDownloadExpected) {
+    boolean replacesModifiedCopy(boolean isDownloadExpected) {
         return head.progress().repairs() || isRollout || !reverts || (verifiesCopy() && isDownloadExpected);
     }
 
@@ -128,7 +128,7 @@ record Goal(
                 || (head.phase() != Progress.Phase.ABORTED && !head.intent().isImmediate());
     }
 
-    Stream<Content> needed() {
+    Stream<Content> neededVersions() {
         return Stream.concat(run.stream(), target.stream()).distinct();
     }
 }

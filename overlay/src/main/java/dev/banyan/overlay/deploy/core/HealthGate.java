@@ -23,7 +23,7 @@ final class HealthGate {
         this.threshold = threshold;
     }
 
-    boolean isLastChance(long nowNanos) {
+    boolean wouldNextFailureBeFatal(long nowNanos) {
         return nowNanos >= deadlineNanos && failures + 1 >= threshold;
     }
 
@@ -31,10 +31,10 @@ final class HealthGate {
      * Records the result of a run. A failure before the deadline only restarts the minimum healthy period, because a service needs time to
      * start.
      */
-    Installed.Outcome checked(long nowNanos, boolean passed) {
+    Installed.Outcome recordResult(long nowNanos, boolean passed) {
         if (!passed) {
             passingSinceNanos = OptionalLong.empty();
-            boolean isFatal = isLastChance(nowNanos);
+            boolean isFatal = wouldNextFailureBeFatal(nowNanos);
             failures++;
             return isFatal ? Installed.Outcome.FAILED : Installed.Outcome.PENDING;
         }

@@ -9,20 +9,21 @@ import java.util.function.Supplier;
 final class HealthMonitor {
     private final Follower.Programs programs;
     private final Follower.Actions actions;
-    private final Supplier<Optional<Installed>> running;
+    private final Supplier<Optional<Installed>> installedVersion;
 
-    private long checks;
+    private long lastCheckNumber;
     private boolean checking;
     private boolean verifying;
 
     /** When the last check ended; empty if a check is due now. */
-    private OptionalLong checkedNanos = OptionalLong.empty();
+    private OptionalLong lastCheckEndNanos = OptionalLong.empty();
 
     private int failures;
-    private Follower.Result last = Follower.Result.OK;
+    private Follower.Result lastResult = Follower.Result.OK;
 
-    HealthMonitor(Follower.Programs programs, Follower.Actions actions, Supplier<Optional<Installed>> running) {
-        this.running = running;
+    HealthMonitor(
+            Follower.Programs programs, Follower.Actions actions, Supplier<Optional<Installed>> installedVersion) {
+        this.installedVersion = installedVersion;
         this.programs = programs;
         this.actions = actions;
     }
@@ -35,11 +36,11 @@ final class HealthMonitor {
     }
 
     void makeCheckDue() {
-        checkedNanos = OptionalLong.empty();
+        lastCheckEndNanos = OptionalLong.empty();
     }
 
     /** Makes a check due now, for an operator who waits for the result. {@link #isVerifying} is true until the health is decided. */
-    void verify() {
+    void requestVerification() {
         makeCheckDue();
         verifying = true;
     }
@@ -56,41 +57,42 @@ final class HealthMonitor {
         long pauseNanos = isUrgent || isSuspect()
                 ? HealthGate.INTERVAL_NANOS
                 : programs.checkInterval().toNanos();
-        if (checkedNanos.isPresent() && nowNanos < checkedNanos.getAsLong() + pauseNanos) {
-            return checkedNanos.getAsLong() + pauseNanos;
+        if (lastCheckEndNanos.isPresent() && nowNanos < lastCheckEndNanos.getAsLong() + pauseNanos) {
+            return lastCheckEndNanos.getAsLong() + pauseNanos;
         }
         checking = true;
-        actions.check(++checks, installed, intent);
+        actions.checkHealth(++lastCheckNumber, installed, intent);
         return TreeProtocol.NEVER;
     }
 
     /** Records the result of a check. Returns false, and ignores the result, if the check started before the last {@link #reset}. */
-    boolean checked(long nowNanos, long number, Follower.Result result) {
-        if (!checking || number != checks) {
+    boolean recordResult(long nowNanos, long number, Follower.Result result) {
+        if (!checking || number != lastCheckNumber) {
             return false;
         }
         checking = false;
-        checkedNanos = OptionalLong.of(nowNanos);
+        lastCheckEndNanos = OptionalLong.of(nowNanos);
         failures = result.failure().isEmpty() ? 0 : Math.min(failures + 1, programs.checkThreshold());
-        last = result;
+        lastResult = result;
         verifying &= isSuspect();
         return true;
     }
 
     /** The last failure, if the threshold has been reached. */
     Optional<Follower.Result> outage() {
-        return failures >= programs.checkThreshold() ? Optional.of(last) : Optional.empty();
+        return failures >= programs.checkThreshold() ? Optional.of(lastResult) : Optional.empty();
     }
 
-    boolean isLastChance() {
+    boolean isOneFailureFromOutage() {
         return failures + 1 >= programs.checkThreshold();
     }
 
     /** Whether the health is undecided: a result is outstanding, or checks have failed but fewer times than the threshold. */
     boolean isSuspect() {
-        return running.get()
+        return installedVersion
+                        .get()
                         .filter(version -> programs.has(Follower.Program.HEALTH_CHECK, version.content()))
                         .isPresent()
-                && (checkedNanos.isEmpty() || (failures > 0 && outage().isEmpty()));
+                && (lastCheckEndNanos.isEmpty() || (failures > 0 && outage().isEmpty()));
     }
 }

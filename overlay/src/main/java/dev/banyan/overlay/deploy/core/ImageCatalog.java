@@ -28,7 +28,7 @@ public final class ImageCatalog {
 
     public ImageCatalog(Collection<PushedImage> images) {
         images.stream()
-                .sorted(PushedImage.ORDER)
+                .sorted(PushedImage.NEWEST_FIRST)
                 .forEach(image -> repositories
                         .computeIfAbsent(image.repository(), key -> new ArrayList<>())
                         .add(image));
@@ -51,12 +51,12 @@ public final class ImageCatalog {
 
     /** As {@link #of}, with the {@link AuxiliaryImages} in its side repositories. */
     public List<PushedImage> withAuxiliary(String repository) {
-        String prefix = repository + AuxiliaryImages.SEPARATOR;
+        String prefix = repository + AuxiliaryImages.SIDE_REPOSITORY_SEPARATOR;
         return Stream.concat(
                         of(repository).stream(),
                         repositories.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
                                 .flatMap(List::stream))
-                .sorted(PushedImage.ORDER)
+                .sorted(PushedImage.NEWEST_FIRST)
                 .toList();
     }
 
@@ -81,11 +81,11 @@ public final class ImageCatalog {
         return isReplaced(image)
                 || of(image.repository()).stream()
                         .anyMatch(other ->
-                                other.overrides(image) && other.selector().isEmpty());
+                                other.isLaterPushOf(image) && other.selector().isEmpty());
     }
 
     /** A timestamp that orders a push after all known pushes, even if this node's clock is behind. */
-    public long nextMillis(long nowMillis) {
+    public long nextPushMillis(long nowMillis) {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
     }
 
@@ -113,8 +113,9 @@ public final class ImageCatalog {
     /** For each tag of a push, the newest image with that tag, regardless of its selector. */
     public List<PushedImage> newestWithTagsOf(List<PushedImage> added) {
         return added.stream()
-                .flatMap(image ->
-                        of(image.repository()).stream().filter(image::overrides).limit(1))
+                .flatMap(image -> of(image.repository()).stream()
+                        .filter(image::isLaterPushOf)
+                        .limit(1))
                 .toList();
     }
 
@@ -132,14 +133,14 @@ public final class ImageCatalog {
                 needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
         return new ImageCatalog(added)
                 .repositories.values().stream()
-                        .flatMap(own -> next.surplus(own.get(0), retention))
+                        .flatMap(own -> next.beyondKeepLimit(own.get(0), retention))
                         .filter(image -> !kept.contains(image))
-                        .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::overrides))
+                        .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::isLaterPushOf))
                         .toList();
     }
 
     /** The images that expire under the limit. All tags of the newest {@code keep} digests stay, as do those of as many pushes. */
-    private Stream<PushedImage> surplus(PushedImage newest, Retention retention) {
+    private Stream<PushedImage> beyondKeepLimit(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
                 .filter(image -> !AuxiliaryImages.isAuxiliary(image.tag()))
@@ -159,20 +160,20 @@ public final class ImageCatalog {
                         : !(digests.containsKey(image.digest())
                                 || image.pinned()
                                 || retention.pins().test(image.tag())
-                                || hidesAnother(image)));
+                                || hidesEarlierImage(image)));
     }
 
     /** Whether the tag would return to an earlier image, on members that match both selectors, if this one expired. */
-    private boolean hidesAnother(PushedImage image) {
+    private boolean hidesEarlierImage(PushedImage image) {
         return of(image.repository()).stream()
-                .anyMatch(other -> image.overrides(other)
+                .anyMatch(other -> image.isLaterPushOf(other)
                         && !image.replaces(other)
                         && !image.digest().equals(other.digest())
-                        && !Selectors.contradict(image.selector(), other.selector()));
+                        && !Selectors.areDisjoint(image.selector(), other.selector()));
     }
 
     /**
-     * The entries that a removal deletes. They include the earlier images of a tag, so that the tag cannot revert; see {@link #untagged}.
+     * The entries that a removal deletes. They include the earlier images of a tag, so that the tag cannot revert; see {@link #untaggedEntries}.
      *
      * @param reference a tag or a digest; empty for the whole repository
      */
@@ -195,7 +196,7 @@ public final class ImageCatalog {
      * @param keptByDigest the images among {@code removed} that stay available, the newest first
      * @param pushIds supplies random IDs
      */
-    public List<PushedImage> untagged(
+    public List<PushedImage> untaggedEntries(
             List<PushedImage> keptByDigest, List<PushedImage> removed, String author, LongSupplier pushIds) {
         Function<PushedImage, List<?>> keyOf = image -> List.of(image.repository(), image.selector(), image.content());
         Set<List<?>> held = new LinkedHashSet<>();

@@ -21,7 +21,7 @@ public record Inspection(Presence presence, boolean isCurrent, String detail, Op
         BLOCKED
     }
 
-    public Inspection as(Presence other, String cause) {
+    public Inspection withObstacle(Presence other, String cause) {
         return new Inspection(other, isCurrent, cause, sent);
     }
 }

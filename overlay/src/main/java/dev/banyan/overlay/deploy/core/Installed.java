@@ -61,26 +61,26 @@ public record Installed(
                 false);
     }
 
-    boolean is(Content other, Outcome expected) {
+    boolean matches(Content other, Outcome expected) {
         return content.equals(other) && outcome == expected;
     }
 
-    Installed ended(Outcome result, String cause, List<String> lines) {
-        return new Installed(content, token, generation, run, result, cause, lines, sent, previous, rollback);
+    Installed withOutcome(Outcome result, String cause, List<String> outputLines) {
+        return new Installed(content, token, generation, run, result, cause, outputLines, sent, previous, rollback);
     }
 
     /** Returns a copy with another version, so that a hook of that version can run for this activation. */
-    Installed of(Content other) {
+    Installed withContent(Content other) {
         return new Installed(other, token, generation, run, outcome, detail, output, sent, previous, rollback);
     }
 
-    Installed confirmed(Goal goal) {
+    Installed confirmedFor(Goal goal) {
         return new Installed(
                 content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);
     }
 
     /** This activation while its service is drained. If no switch follows, the version must pass the health gate again, but its hook does not run. */
-    Installed drained(Optional<Content> sentVersion) {
+    Installed whileDrained(Optional<Content> sentVersion) {
         return new Installed(
                 content, token, generation, "", Outcome.PENDING, "", List.of(), sentVersion, content.version(), false);
     }

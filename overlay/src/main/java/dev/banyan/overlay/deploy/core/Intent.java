@@ -81,7 +81,7 @@ public record Intent(
                 .orElse(this);
     }
 
-    public Intent withSelectors(String desiredMembers, String stableMembers) {
+    public Intent withSelectors(String newSelector, String newStableSelector) {
         return new Intent(
                 number,
                 id,
@@ -89,10 +89,10 @@ public record Intent(
                 author,
                 createdMillis,
                 message,
-                desiredMembers,
+                newSelector,
                 desired,
                 stable,
-                stableMembers,
+                newStableSelector,
                 strategy,
                 details);
     }

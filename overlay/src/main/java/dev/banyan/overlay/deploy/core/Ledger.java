@@ -41,7 +41,7 @@ public record Ledger(List<Generation> generations) {
     }
 
     /** The current generation, unless the deployment has been removed. */
-    public Optional<Generation> live() {
+    public Optional<Generation> liveHead() {
         return head().filter(head -> !head.intent().removes());
     }
 
@@ -69,14 +69,14 @@ public record Ledger(List<Generation> generations) {
         if (intent.removes()) {
             return StableVersions.NONE;
         }
-        StableVersions base = intent.details().map(Intent.Details::stable).orElseGet(() -> inferred(intent));
+        StableVersions base = intent.details().map(Intent.Details::stable).orElseGet(() -> inferStableVersions(intent));
         return intent.kind() == Intent.Kind.DEPLOY && generation.phase() == Progress.Phase.COMPLETE
                 ? base.with(intent.assignment())
                 : base;
     }
 
     /** Reconstructs {@link Intent.Details#stable} from the history, for a command of an earlier release of Banyan. */
-    private StableVersions inferred(Intent intent) {
+    private StableVersions inferStableVersions(Intent intent) {
         boolean isRollback = intent.kind() == Intent.Kind.ROLLBACK;
         StableVersions before = generations.stream()
                 .filter(one -> one.intent().number() == intent.number() - 1
@@ -111,22 +111,23 @@ public record Ledger(List<Generation> generations) {
                 .distinct();
     }
 
-    /** Whether the history names the {@link Content#files} of a version. */
-    public boolean mentions(String version) {
+    /** Whether the history names the {@link Content#withoutApplication} of a version. */
+    public boolean mentionsVersion(String version) {
         return Stream.concat(generations.stream().map(one -> one.intent().assignment()), everStable())
-                .anyMatch(one -> one.content().files().version().equals(version));
+                .anyMatch(one -> one.content().withoutApplication().version().equals(version));
     }
 
     /** The hooks and images that the members within a scope run, which a deployment to them inherits. */
-    public Application application(Survey survey, String scope) {
-        return live().map(head -> {
+    public Application applicationInScope(Survey survey, String scope) {
+        return liveHead()
+                .map(head -> {
                     Content desired = head.intent().desired();
                     Assignment last = head.intent().assignment();
-                    boolean isArriving =
-                            !head.phase().isFinal() && desired.hasApplication() && survey.concerns(last, scope);
-                    return isArriving
+                    boolean isBeingRolledOut =
+                            !head.phase().isFinal() && desired.hasApplication() && survey.appliesInScope(last, scope);
+                    return isBeingRolledOut
                             ? desired
-                            : stable().first(one -> survey.concerns(one, scope))
+                            : stable().first(one -> survey.appliesInScope(one, scope))
                                     .map(Assignment::content)
                                     .or(head::lastStable)
                                     .orElse(desired);
@@ -150,14 +151,14 @@ public record Ledger(List<Generation> generations) {
     }
 
     /** The versions that members retain: the desired version and, for each selector, the stable version and {@code keepVersions} earlier ones. */
-    public List<Content> retained() {
-        return live().stream()
+    public List<Content> retainedVersions() {
+        return liveHead().stream()
                 .flatMap(head -> {
                     int count = 1 + head.intent().strategy().keepVersions();
                     return Stream.of(
                             Stream.of(head.intent().desired()),
                             head.intent().stable().stream(),
-                            stable().newest(Math.max(2, count)),
+                            stable().newestPerSelector(Math.max(2, count)),
                             generations.stream()
                                     .flatMap(one -> one.lastStable().stream())
                                     .distinct()

@@ -29,7 +29,7 @@ public record Lineage(String generation, List<String> earlier) {
      *
      * @param heads the last generation in each author's own ledger, which may be older than the merged history
      */
-    Lineage at(String id, Ledger ledger, List<Generation> heads) {
+    Lineage movedTo(String id, Ledger ledger, List<Generation> heads) {
         return ledger.find(id)
                 .map(own -> new Lineage(
                         id,
@@ -44,7 +44,7 @@ public record Lineage(String generation, List<String> earlier) {
     }
 
     /** Whether the member has acted on some generation, but not yet on this one. */
-    boolean precedes(Intent intent) {
+    boolean hasYetToActOn(Intent intent) {
         return !generation.isEmpty() && !generation.equals(intent.id());
     }
 }

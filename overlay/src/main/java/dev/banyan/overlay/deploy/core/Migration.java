@@ -32,7 +32,7 @@ public record Migration(State state, String member, int run) {
         SKIP
     }
 
-    Migration in(State next) {
+    Migration withState(State next) {
         return new Migration(next, member, run);
     }
 
@@ -40,8 +40,9 @@ public record Migration(State state, String member, int run) {
      * Plans a run on a target that has the hook. To keep migrations from overlapping, the previous member is chosen again if it responds, or
      * if it is offline and no other such target responds.
      */
-    Migration planned(Survey survey, Targets targets, int nextRun) {
-        List<String> candidates = survey.where(report -> report.state().follows() && report.is(Report.Flag.MIGRATES));
+    Migration withPlannedRun(Survey survey, Targets targets, int nextRun) {
+        List<String> candidates =
+                survey.membersWhere(report -> report.state().isTarget() && report.is(Report.Flag.MIGRATES));
         boolean isOffline =
                 targets.missed().containsKey(member) && !survey.reports().containsKey(member);
         return new Migration(

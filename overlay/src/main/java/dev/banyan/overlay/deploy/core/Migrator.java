@@ -32,13 +32,13 @@ public final class Migrator {
         return head.id() + "." + head.progress().migration().run();
     }
 
-    private Optional<Run> find(Generation head) {
+    private Optional<Run> findRun(Generation head) {
         return runs.stream().filter(run -> run.id().equals(id(head))).findFirst();
     }
 
     /** Starts the migration of a generation, unless it has been started before or another one is running. */
     void start(Generation head, String previousVersion) {
-        if (!running && find(head).isEmpty()) {
+        if (!running && findRun(head).isEmpty()) {
             running = true;
             Run run = new Run(
                     id(head),
@@ -49,7 +49,7 @@ public final class Migrator {
         }
     }
 
-    void ended(Follower.Result result, boolean isKnown) {
+    void migrationEnded(Follower.Result result, boolean isKnown) {
         running = false;
         Migration.State state = result.failure().isEmpty() ? Migration.State.DONE : Migration.State.FAILED;
         runs = Stream.concat(
@@ -67,13 +67,13 @@ public final class Migrator {
     }
 
     /** Adds the state of a generation's migration to a report. */
-    Report describe(Report report, Generation head) {
-        Run run = find(head).orElse(null);
+    Report addStateTo(Report report, Generation head) {
+        Run run = findRun(head).orElse(null);
         if (running
                 || run == null
                 || head.phase().isFinal()
                 || head.progress().migration().state() == Migration.State.DONE) {
-            return report.with(Report.Flag.MIGRATING, running);
+            return report.withFlagIf(Report.Flag.MIGRATING, running);
         }
         Report.Flag flag = switch (run.state()) {
             case DONE -> Report.Flag.MIGRATED;
@@ -82,10 +82,10 @@ public final class Migrator {
         };
         return (run.state() == Migration.State.DONE
                         ? report
-                        : report.as(
+                        : report.withState(
                                 report.state(),
                                 run.result().failure(),
                                 run.result().output()))
-                .with(flag, true);
+                .withFlagIf(flag, true);
     }
 }

@@ -24,7 +24,7 @@ final class PermitClient {
     }
 
     /** Returns whether the member has the permit, and requests it if not. */
-    boolean acquire(long nowNanos, Permits.Request wanted) {
+    boolean tryAcquire(long nowNanos, Permits.Request wanted) {
         if (request == null || !request.queue().equals(wanted.queue())) {
             release();
             request = wanted;
@@ -33,11 +33,11 @@ final class PermitClient {
         return request.use() == Permits.Use.ACTIVE;
     }
 
-    void replied(long nowNanos, Permits.Request answered, Permits.Reply reply) {
+    void replyReceived(long nowNanos, Permits.Request answered, Permits.Reply reply) {
         if (answered.equals(request) && answered.use() == Permits.Use.WAITING) {
             blocker = reply.blocker();
-            nextRequestNanos =
-                    nowNanos + (reply.granted() ? Permits.RENEW_NANOS : Math.min(reply.retryNanos(), RETRY_NANOS_MAX));
+            nextRequestNanos = nowNanos
+                    + (reply.granted() ? Permits.RENEW_INTERVAL_NANOS : Math.min(reply.retryNanos(), RETRY_NANOS_MAX));
             if (reply.granted()) {
                 setUse(Permits.Use.ACTIVE);
             }
@@ -45,7 +45,7 @@ final class PermitClient {
     }
 
     /** Reports a failed activation, and keeps reporting it, so that other members do not activate the version. */
-    void failed(long nowNanos) {
+    void reportFailure(long nowNanos) {
         setUse(Permits.Use.FAILED);
         nextRequestNanos = nowNanos;
     }
@@ -74,7 +74,7 @@ final class PermitClient {
             return TreeProtocol.NEVER;
         }
         if (nowNanos >= nextRequestNanos) {
-            nextRequestNanos = nowNanos + Permits.RENEW_NANOS;
+            nextRequestNanos = nowNanos + Permits.RENEW_INTERVAL_NANOS;
             sendToRoot.accept(request);
         }
         return nextRequestNanos;

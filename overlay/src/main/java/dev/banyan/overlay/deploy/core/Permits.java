@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Permits {
     /** The interval at which a member renews its permit. */
-    static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long RENEW_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long LEARN_NANOS = 3 * RENEW_NANOS;
+    private static final long RENEWAL_WAIT_NANOS = 3 * RENEW_INTERVAL_NANOS;
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Scales the retry interval so that all waiting members together send about 100 requests per second. */
@@ -58,7 +58,7 @@ public final class Permits {
     private static final class Queue {
         final Map<Use, LinkedHashMap<String, Long>> members = new EnumMap<>(Use.class);
 
-        Map<String, Long> of(Use use) {
+        Map<String, Long> leasesIn(Use use) {
             return members.computeIfAbsent(use, key -> new LinkedHashMap<>());
         }
 
@@ -79,7 +79,7 @@ public final class Permits {
     /** Least recently used first. */
     private final Map<String, Queue> queues = new LinkedHashMap<>(16, 0.75f, true);
 
-    private long learningUntilNanos;
+    private long suspendedUntilNanos;
 
     public Permits(long nowNanos) {
         becameRoot(nowNanos);
@@ -87,7 +87,7 @@ public final class Permits {
 
     /** Suspends grants until the members have renewed the permits of the former root. */
     public void becameRoot(long nowNanos) {
-        learningUntilNanos = nowNanos + LEARN_NANOS;
+        suspendedUntilNanos = nowNanos + RENEWAL_WAIT_NANOS;
     }
 
     public Reply handle(long nowNanos, Request request) {
@@ -99,24 +99,24 @@ public final class Permits {
         }
         queue.expire(nowNanos);
         // The response that granted the permit may have been lost.
-        boolean hadPermit = queue.of(Use.ACTIVE).containsKey(request.member());
+        boolean hadPermit = queue.leasesIn(Use.ACTIVE).containsKey(request.member());
         queue.members.values().forEach(leases -> leases.remove(request.member()));
-        Set<String> failed = queue.of(Use.FAILED).keySet();
+        Set<String> failed = queue.leasesIn(Use.FAILED).keySet();
         String blocker = failed.size() > request.maxFailures()
                 ? failed.stream().findFirst().orElse("")
                 : "";
         boolean granted = request.use() == Use.WAITING
                 && (hadPermit
-                        || (nowNanos >= learningUntilNanos
+                        || (nowNanos >= suspendedUntilNanos
                                 && blocker.isEmpty()
-                                && queue.of(Use.ACTIVE).size() < request.limit()));
-        Map<String, Long> leases = queue.of(granted ? Use.ACTIVE : request.use());
+                                && queue.leasesIn(Use.ACTIVE).size() < request.limit()));
+        Map<String, Long> leases = queue.leasesIn(granted ? Use.ACTIVE : request.use());
         if (request.use() != Use.DONE && queue.size() < LEASES_MAX) {
             leases.put(request.member(), nowNanos + LEASE_NANOS);
         }
         long retryNanos = Math.max(
-                blocker.isEmpty() ? RETRY_NANOS_MIN : RENEW_NANOS,
-                queue.of(Use.WAITING).size() * RETRY_NANOS_PER_MEMBER);
+                blocker.isEmpty() ? RETRY_NANOS_MIN : RENEW_INTERVAL_NANOS,
+                queue.leasesIn(Use.WAITING).size() * RETRY_NANOS_PER_MEMBER);
         return new Reply(granted, retryNanos, blocker);
     }
 }

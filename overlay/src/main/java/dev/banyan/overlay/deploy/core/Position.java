@@ -9,27 +9,27 @@ import java.util.Optional;
 public record Position(long number, String id, Progress.Turn turn) {
     /** Returns the position of a generation; empty if the generation needs no driver. */
     public static Optional<Position> of(Generation head) {
-        return head.phase().isWatched()
+        return head.phase().needsDriver()
                 ? Optional.of(new Position(
                         head.intent().number(), head.id(), head.progress().turn()))
                 : Optional.empty();
     }
 
     /** Adds the result of the comparison with a member's ledger to its report. */
-    public Report describe(Report report, Ledger ledger) {
+    public Report addComparisonTo(Report report, Ledger ledger) {
         Generation head = ledger.head().orElse(null);
         if (head == null) {
             return report;
         }
         if (!head.id().equals(id)) {
-            return report.with(
+            return report.withFlagIf(
                     Report.Flag.AHEAD,
                     head.intent().number() > number || ledger.find(id).isPresent());
         }
         Progress.Turn own = head.progress().turn();
-        int order = Progress.Turn.DRIVERS.compare(own, turn);
+        int order = Progress.Turn.DRIVER_ORDER.compare(own, turn);
         boolean isAhead =
                 head.phase() == Progress.Phase.ABORTED || order > 0 || (order == 0 && own.step() > turn.step());
-        return report.with(isAhead ? Report.Flag.AHEAD : Report.Flag.FORMER_DRIVER, isAhead || order < 0);
+        return report.withFlagIf(isAhead ? Report.Flag.AHEAD : Report.Flag.FORMER_DRIVER, isAhead || order < 0);
     }
 }

@@ -22,7 +22,7 @@ public record Progress(
     /** An abort beats any other progress, and a later epoch fences an earlier one. */
     static final Comparator<Progress> ORDER = Comparator.comparing(
                     (Progress progress) -> progress.phase == Phase.ABORTED)
-            .thenComparing(Progress::turn, Turn.DRIVERS)
+            .thenComparing(Progress::turn, Turn.DRIVER_ORDER)
             .thenComparingLong(progress -> progress.turn.step())
             // An earlier release of Banyan drops unknown fields, so prefer the more complete copy.
             .thenComparing(progress -> progress.migration.state() != Migration.State.UNSUPPORTED)
@@ -37,7 +37,7 @@ public record Progress(
      */
     public record Turn(int epoch, String driver, long step) {
         /** A later driver fences an earlier one. */
-        static final Comparator<Turn> DRIVERS =
+        static final Comparator<Turn> DRIVER_ORDER =
                 Comparator.comparingInt(Turn::epoch).thenComparing(Turn::driver);
 
         /**
@@ -74,13 +74,13 @@ public record Progress(
         ABORTED;
 
         /** Whether the rollout proceeds without an operator, as soon as enough targets respond. */
-        public boolean isDriven() {
+        public boolean isAdvancing() {
             return this == RUNNING || this == UNREACHABLE;
         }
 
         /** Whether a driver must run, if only to stop the rollout when members fail. */
-        public boolean isWatched() {
-            return isDriven() || this == HELD || this == PAUSED;
+        public boolean needsDriver() {
+            return isAdvancing() || this == HELD || this == PAUSED;
         }
 
         /** Whether no wave can follow. */
@@ -119,7 +119,7 @@ public record Progress(
     }
 
     /** Starts a new attempt. A finished rollout keeps its failures, which explain its outcome. */
-    Progress retried() {
+    Progress nextAttempt() {
         return new Progress(
                 turn,
                 phase,

@@ -15,7 +15,7 @@ import java.util.HexFormat;
 public record PushedImage(
         Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
     /** The newest first. */
-    public static final Comparator<PushedImage> ORDER = Comparator.comparingLong(
+    public static final Comparator<PushedImage> NEWEST_FIRST = Comparator.comparingLong(
                     (PushedImage image) -> image.push().millis())
             .thenComparingLong(image -> image.push().id())
             .reversed()
@@ -35,7 +35,7 @@ public record PushedImage(
     }
 
     /** Returns a copy whose push lets no image expire. */
-    public PushedImage keepingAll() {
+    public PushedImage withKeepAll() {
         return new PushedImage(push, repository, tag, digest, content, pinned, ImageCatalog.KEEP_ALL);
     }
 
@@ -54,13 +54,13 @@ public record PushedImage(
     }
 
     /** Whether this is a later push of the same tag. */
-    public boolean overrides(PushedImage other) {
-        return tag.equals(other.tag) && repository.equals(other.repository) && ORDER.compare(this, other) < 0;
+    public boolean isLaterPushOf(PushedImage other) {
+        return tag.equals(other.tag) && repository.equals(other.repository) && NEWEST_FIRST.compare(this, other) < 0;
     }
 
     /** Whether this overrides the other image and has the same selector, so that no member uses the other image for the tag. */
     boolean replaces(PushedImage other) {
-        return overrides(other) && selector().equals(other.selector());
+        return isLaterPushOf(other) && selector().equals(other.selector());
     }
 
     /** Whether this is a later push of the same tag with the same selector, digest and content. */

@@ -14,21 +14,21 @@ import java.util.Set;
 record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {
     static Quorum of(Generation head, Survey survey) {
         Targets recorded = head.progress().targets();
-        int refusing = (int) survey.in(Report.State.REFUSED).stream()
-                .filter(member -> recorded.missed().containsKey(member) && !survey.is(member, Report.Flag.OVERLAP))
+        int refusing = (int) survey.membersIn(Report.State.REFUSED).stream()
+                .filter(member -> recorded.missed().containsKey(member) && !survey.hasFlag(member, Report.Flag.OVERLAP))
                 .count();
-        Set<String> named = recorded.counted();
+        Set<String> named = recorded.countedNames();
         return new Quorum(
                 head.intent().strategy().gate(),
                 survey.targets().size(),
                 refusing,
-                recorded.updated(survey).known() + refusing,
+                recorded.updated(survey).knownCount() + refusing,
                 named.size(),
                 named.size() - responding(named, survey));
     }
 
     /** Whether enough of these targets respond for a driver to continue. */
-    static boolean reachesShare(Strategy.Gate gate, Set<String> targets, Survey survey) {
+    static boolean haveEnoughResponded(Strategy.Gate gate, Set<String> targets, Survey survey) {
         return gate.isReachable(responding(targets, survey), targets.size());
     }
 
@@ -47,17 +47,17 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
     boolean mayTakeOver() {
         return mayDrive()
                 && refusing <= gate.maxFailures()
-                && !others().mayDrive()
+                && !ofOtherPartition().mayDrive()
                 && (recordedSilent == 0 || !gate.isReachable(recordedSilent, recorded));
     }
 
     /** The largest quorum that a node in another partition can have. */
-    Quorum others() {
+    Quorum ofOtherPartition() {
         return new Quorum(gate, known - responding, 0, known, recorded, recorded - recordedSilent);
     }
 
     /** The quorum if this many of the responding targets were silent. */
-    Quorum without(int targets) {
+    Quorum withSilent(int targets) {
         return new Quorum(
                 gate, responding - targets, refusing, known, recorded, Math.min(recorded, recordedSilent + targets));
     }

@@ -4,24 +4,24 @@ import java.time.Duration;
 
 /**
  * Tracks whether a node may have missed an image push. Its records may be stale after it starts, pauses, becomes a root or fails to reach
- * its root. They count as current again when other members confirm them; after {@link #GRACE}, the node relies on them even without
+ * its root. They count as current again when other members confirm them; after {@link #CONFIRMATION_TIMEOUT}, the node relies on them even without
  * confirmation. A pure state machine; not thread-safe.
  */
 public final class RecordStaleness {
     /** The time in which a node normally finds its group again. A node that is alone for longer serves the tags that it knows. */
-    public static final Duration GRACE = Duration.ofSeconds(30);
+    public static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(30);
 
     /** A push waits this long for a silent member, so a node cannot miss a push during a shorter pause. */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
 
     private boolean mayBeStale = true;
-    private long sinceNanos;
+    private long staleSinceNanos;
     private long pausedNanos;
     private long rootSinceNanos;
 
     /** The parameters are those of {@link #observe}. */
     public RecordStaleness(long nowNanos, long pausedNanos, long rootSinceNanos) {
-        this.sinceNanos = nowNanos;
+        this.staleSinceNanos = nowNanos;
         this.pausedNanos = pausedNanos;
         this.rootSinceNanos = rootSinceNanos;
     }
@@ -37,7 +37,7 @@ public final class RecordStaleness {
         boolean hasPaused = totalPausedNanos - pausedNanos >= PAUSE_MIN.toNanos();
         boolean isDisturbed = hasPaused || lastRootNanos != rootSinceNanos;
         if (isDisturbed) {
-            sinceNanos = hasPaused ? nowNanos : Math.max(sinceNanos, lastRootNanos);
+            staleSinceNanos = hasPaused ? nowNanos : Math.max(staleSinceNanos, lastRootNanos);
             mayBeStale = true;
         }
         pausedNanos = totalPausedNanos;
@@ -45,8 +45,8 @@ public final class RecordStaleness {
         return isDisturbed;
     }
 
-    public void checked(long nowNanos, boolean isConfirmed) {
-        sinceNanos = mayBeStale ? sinceNanos : nowNanos;
+    public void recordConfirmation(long nowNanos, boolean isConfirmed) {
+        staleSinceNanos = mayBeStale ? staleSinceNanos : nowNanos;
         mayBeStale = !isConfirmed;
     }
 
@@ -55,7 +55,7 @@ public final class RecordStaleness {
     }
 
     /** Whether the node may rely on its records although no deployer confirms them. */
-    public boolean isSettled(long nowNanos) {
-        return !mayBeStale || nowNanos - sinceNanos >= GRACE.toNanos();
+    public boolean mayRelyOnRecords(long nowNanos) {
+        return !mayBeStale || nowNanos - staleSinceNanos >= CONFIRMATION_TIMEOUT.toNanos();
     }
 }

@@ -36,12 +36,12 @@ public record Report(State state, String token, String version, String detail, L
         /** The member has no stable version to return to. It runs what it ran before or, if it is {@link Flag#STRANDED}, the withdrawn version. */
         UNCHANGED;
 
-        public boolean follows() {
+        public boolean isTarget() {
             return this != OTHER && this != REFUSED;
         }
 
         /** Whether the member has passed its health gate. */
-        public boolean hasPassed() {
+        public boolean hasPassedGate() {
             return this == CURRENT || this == DRIFTED;
         }
     }
@@ -98,7 +98,7 @@ public record Report(State state, String token, String version, String detail, L
         return flags.contains(flag);
     }
 
-    public Report with(Flag flag, boolean isSet) {
+    public Report withFlagIf(Flag flag, boolean isSet) {
         Set<Flag> next = new TreeSet<>(flags);
         if (isSet) {
             next.add(flag);
@@ -107,21 +107,21 @@ public record Report(State state, String token, String version, String detail, L
     }
 
     /** Adds a warning to the report of a member that runs its version. */
-    public Report noting(String note) {
-        return state == State.CURRENT && detail.isEmpty() ? as(state, note, output) : this;
+    public Report withNote(String note) {
+        return state == State.CURRENT && detail.isEmpty() ? withState(state, note, output) : this;
     }
 
-    Report as(State other, String cause, List<String> lines) {
-        return new Report(other, token, version, cause, lines, flags);
+    Report withState(State other, String cause, List<String> outputLines) {
+        return new Report(other, token, version, cause, outputLines, flags);
     }
 
     /** Adds the flags that the member has when it runs the hooks of this application. */
-    Report running(Application application) {
-        boolean isChecked =
-                application.defines(Follower.Program.HOOK) || application.defines(Follower.Program.HEALTH_CHECK);
+    Report withHookFlagsOf(Application application) {
+        boolean isChecked = application.definesHook(Follower.Program.HOOK)
+                || application.definesHook(Follower.Program.HEALTH_CHECK);
         return is(Flag.APPLICATION_HOOKS)
-                ? with(Flag.CHECKED, isChecked)
-                        .with(Flag.MIGRATES, application.defines(Follower.Program.BEFORE_ROLLOUT))
+                ? withFlagIf(Flag.CHECKED, isChecked)
+                        .withFlagIf(Flag.MIGRATES, application.definesHook(Follower.Program.BEFORE_ROLLOUT))
                 : this;
     }
 
@@ -129,13 +129,13 @@ public record Report(State state, String token, String version, String detail, L
     Report relativeTo(String expected) {
         // A member that is not a target still reports a token if a rollback that it has not yet received could apply to
         // it.
-        if ((!state.follows() && token.isEmpty()) || token.equals(expected)) {
+        if ((!state.isTarget() && token.isEmpty()) || token.equals(expected)) {
             return this;
         }
         // Drop a stall that belongs to another generation. It would fail the member before it has even received the
         // expected generation.
-        Set<Flag> lasting = new TreeSet<>(flags);
-        lasting.remove(Flag.STALLED);
-        return new Report(State.BEHIND, token, version, "", List.of(), lasting);
+        Set<Flag> keptFlags = new TreeSet<>(flags);
+        keptFlags.remove(Flag.STALLED);
+        return new Report(State.BEHIND, token, version, "", List.of(), keptFlags);
     }
 }

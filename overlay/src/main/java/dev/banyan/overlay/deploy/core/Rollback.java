@@ -35,7 +35,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
      */
     record Plan(StableVersions stable, String scope, Assignment target, boolean continues) {
         /** The version to which a further rollback returns. */
-        Optional<Assignment> earlier() {
+        Optional<Assignment> nextEarlierVersion() {
             return stable.without(target, target.selector()).first(one -> one.covers(target.selector()));
         }
     }
@@ -43,21 +43,23 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     Plan plan() {
         StableVersions stable = ledger.stable();
         boolean isAboutHead = request.scope()
-                .map(scope -> Selectors.same(scope, head.intent().scope()) || Selectors.same(scope, head.selector()))
+                .map(scope -> Selectors.areEquivalent(scope, head.intent().scope())
+                        || Selectors.areEquivalent(scope, head.selector()))
                 .orElse(true);
         if (!isAboutHead && !head.phase().isFinal()) {
-            throw new CommandRefusedException(name + " is being rolled out to " + Selectors.text(head.selector())
+            throw new CommandRefusedException(name + " is being rolled out to " + Selectors.displayText(head.selector())
                     + "; roll that back first, without --where");
         }
         // The recorded scope can be narrower than the one that the operator has typed.
         boolean isRepeated = isAboutHead
                 || request.scope()
-                        .filter(scope -> Selectors.nest(scope, head.intent().scope()))
+                        .filter(scope ->
+                                Selectors.eitherImplies(scope, head.intent().scope()))
                         .isPresent();
-        boolean continues = head.reverts() && isRepeated && isUnfinished();
+        boolean continues = head.reverts() && isRepeated && isRevertUnfinished();
         String scope = request.scope().orElse(continues ? head.intent().scope() : head.selector());
         if (request.version().isPresent()) {
-            return toVersion(stable, scope, request.version().get());
+            return planForVersion(stable, scope, request.version().get());
         }
         if (continues || !head.phase().isFinal()) {
             Content content = head.lastStable().orElseThrow(() -> noEarlierVersion(scope));
@@ -77,18 +79,22 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                     + " has already been rolled back; to go further back, choose a version from "
                     + "'banyan deployment history' with --version-id");
         }
-        Assignment undone = stable.first(one -> survey.concerns(one, scope)).orElseThrow(() -> noEarlierVersion(scope));
-        String members = Selectors.both(undone.selector(), scope);
-        requireRecordable(stable, members);
+        Assignment undone =
+                stable.first(one -> survey.appliesInScope(one, scope)).orElseThrow(() -> noEarlierVersion(scope));
+        String members = Selectors.intersection(undone.selector(), scope);
+        requireRoomForException(stable, members);
         StableVersions next = stable.without(undone, members);
         return new Plan(
-                next, members, primary(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
+                next,
+                members,
+                mainTarget(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)),
+                false);
     }
 
     /** Whether some member may not have completed the rollback or abort in the head. If so, repeating the command must not go further back. */
-    private boolean isUnfinished() {
+    private boolean isRevertUnfinished() {
         Collection<Report> reports = survey.targets().values();
-        int known = head.progress().targets().updated(survey).known();
+        int known = head.progress().targets().updated(survey).knownCount();
         return reports.isEmpty()
                 || !head.intent().strategy().gate().isReachable(reports.size(), known)
                 || reports.stream()
@@ -97,23 +103,23 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                         .filter(report -> report.state() != Report.State.BEHIND
                                 || !report.token().equals(head.token()))
                         .anyMatch(report -> report.is(Report.Flag.STRANDED)
-                                || !(report.state().hasPassed() || report.state() == Report.State.UNCHANGED));
+                                || !(report.state().hasPassedGate() || report.state() == Report.State.UNCHANGED));
     }
 
     /** Fails if {@link Assignment#except} is full, because one more partial rollback would withdraw the version from all its members. */
-    private void requireRecordable(StableVersions stable, String scope) {
-        stable.first(one -> request.scope().isPresent() && survey.concerns(one, scope))
+    private void requireRoomForException(StableVersions stable, String scope) {
+        stable.first(one -> request.scope().isPresent() && survey.appliesInScope(one, scope))
                 .filter(one ->
                         one.except().size() == Assignment.EXCEPTIONS_MAX && !Selectors.implies(one.selector(), scope))
                 .ifPresent(full -> {
                     throw new CommandRefusedException("this version of " + name + " has been rolled back with "
                             + Assignment.EXCEPTIONS_MAX + " different selectors, which is the limit; roll back "
-                            + Selectors.text(full.selector()) + ", or deploy the earlier version with --where");
+                            + Selectors.displayText(full.selector()) + ", or deploy the earlier version with --where");
                 });
     }
 
-    private Optional<Assignment> primary(StableVersions stable, String scope, Predicate<Assignment> eligible) {
-        Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.concerns(one, scope));
+    private Optional<Assignment> mainTarget(StableVersions stable, String scope, Predicate<Assignment> eligible) {
+        Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.appliesInScope(one, scope));
         // Prefer a version that applies to all targets in the scope, because its selector must continue to match all of
         // them.
         return newest.filter(one -> survey.targets().keySet().stream()
@@ -123,20 +129,22 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 .or(() -> newest);
     }
 
-    private Plan toVersion(StableVersions stable, String scope, String digits) {
-        List<Assignment> deployed = find(name, ledger, digits);
+    private Plan planForVersion(StableVersions stable, String scope, String idPrefix) {
+        List<Assignment> deployed = findByIdPrefix(name, ledger, idPrefix);
         Content content = deployed.get(0).content();
-        requireRecordable(stable, scope);
+        requireRoomForException(stable, scope);
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
         for (Assignment one : deployed) {
-            if (!Selectors.contradict(one.selector(), scope) && selectors.add(one.selector())) {
+            if (!Selectors.areDisjoint(one.selector(), scope) && selectors.add(one.selector())) {
                 next = next.returnedTo(one, scope);
             }
         }
-        Assignment target = primary(next, scope, one -> one.content().version().equals(content.version()))
-                .orElseThrow(() -> new CommandRefusedException("version " + digits + " of " + name + " was deployed to "
-                        + Selectors.text(deployed.get(0).selector()) + ", not to " + Selectors.text(scope)
+        Assignment target = mainTarget(
+                        next, scope, one -> one.content().version().equals(content.version()))
+                .orElseThrow(() -> new CommandRefusedException("version " + idPrefix + " of " + name
+                        + " was deployed to "
+                        + Selectors.displayText(deployed.get(0).selector()) + ", not to " + Selectors.displayText(scope)
                         + "; roll those members back with --where, or deploy it"));
         return new Plan(
                 next,
@@ -146,8 +154,8 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     }
 
     /** The assignments of the one version that was stable and whose ID begins with these digits, the newest first. */
-    static List<Assignment> find(String name, Ledger ledger, String digits) {
-        String prefix = digits.strip().toLowerCase(Locale.ROOT);
+    static List<Assignment> findByIdPrefix(String name, Ledger ledger, String idPrefix) {
+        String prefix = idPrefix.strip().toLowerCase(Locale.ROOT);
         List<Assignment> matching = ledger.everStable()
                 .filter(one -> !prefix.isEmpty() && one.content().version().startsWith(prefix))
                 .toList();
@@ -155,7 +163,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 matching.stream().map(one -> one.content().version()).distinct().count();
         if (versions != 1) {
             throw new CommandRefusedException((versions == 0 ? "no stable version" : "more than one version") + " of "
-                    + name + " starts with '" + digits + "'; 'banyan deployment history' lists the versions");
+                    + name + " starts with '" + idPrefix + "'; 'banyan deployment history' lists the versions");
         }
         return matching;
     }

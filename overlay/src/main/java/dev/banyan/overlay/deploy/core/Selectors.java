@@ -30,29 +30,29 @@ public final class Selectors {
         return condition.contains("!=") ? condition.replace("!=", "=") : condition.replace("=", "!=");
     }
 
-    static boolean nest(String one, String other) {
+    static boolean eitherImplies(String one, String other) {
         return implies(one, other) || implies(other, one);
     }
 
     /** Whether both selectors match the same members. */
-    public static boolean same(String one, String other) {
+    public static boolean areEquivalent(String one, String other) {
         return implies(one, other) && implies(other, one);
     }
 
     /** Whether no member can match both. */
-    public static boolean contradict(String one, String other) {
-        String all = both(one, other);
+    public static boolean areDisjoint(String one, String other) {
+        String all = intersection(one, other);
         return conditions(all).stream().anyMatch(condition -> implies(all, negated(condition)));
     }
 
     /** The selector of the members that match both. */
-    public static String both(String one, String other) {
+    public static String intersection(String one, String other) {
         return Stream.concat(conditions(one).stream(), conditions(other).stream())
                 .distinct()
                 .collect(Collectors.joining(","));
     }
 
-    public static String text(String selector) {
+    public static String displayText(String selector) {
         return selector.isEmpty() ? "all members" : selector;
     }
 }

@@ -27,7 +27,8 @@ public record Sharing(List<String> shared, List<String> unshared) {
                 Stream.concat(shared.stream(), minus(paths, shared).stream()).toList();
         return new Sharing(
                 all.stream()
-                        .filter(path -> all.stream().noneMatch(outer -> !outer.equals(path) && contains(outer, path)))
+                        .filter(path ->
+                                all.stream().noneMatch(outer -> !outer.equals(path) && isSameOrAncestor(outer, path)))
                         .sorted()
                         .toList(),
                 minus(unshared, paths));
@@ -42,7 +43,7 @@ public record Sharing(List<String> shared, List<String> unshared) {
     }
 
     /** Whether {@code path} equals {@code outer} or lies below it. */
-    public static boolean contains(String outer, String path) {
+    public static boolean isSameOrAncestor(String outer, String path) {
         return asDirectory(path).startsWith(asDirectory(outer));
     }
 

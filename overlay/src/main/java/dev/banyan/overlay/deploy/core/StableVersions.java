@@ -27,7 +27,7 @@ public record StableVersions(List<Assignment> assignments) {
     }
 
     /** The stable version of a member. */
-    Optional<Content> of(Predicate<String> matches) {
+    Optional<Content> versionFor(Predicate<String> matches) {
         return first(one -> one.appliesTo(matches)).map(Assignment::content);
     }
 
@@ -43,29 +43,32 @@ public record StableVersions(List<Assignment> assignments) {
         }
         while (next.size() > SIZE_MAX || applicationBytes(next) > APPLICATION_BYTES_MAX) {
             Map<String, Integer> counts = new TreeMap<>();
-            List<Integer> depths = new ArrayList<>();
-            next.forEach(one -> depths.add(counts.merge(one.selector(), 1, Integer::sum)));
-            if (next.size() <= SIZE_MAX && Collections.max(depths) <= 2) {
+            List<Integer> ranksInSelector = new ArrayList<>();
+            next.forEach(one -> ranksInSelector.add(counts.merge(one.selector(), 1, Integer::sum)));
+            if (next.size() <= SIZE_MAX && Collections.max(ranksInSelector) <= 2) {
                 break;
             }
-            next.remove(depths.lastIndexOf(Collections.max(depths)));
+            next.remove(ranksInSelector.lastIndexOf(Collections.max(ranksInSelector)));
         }
         return new StableVersions(next);
     }
 
     private static int applicationBytes(List<Assignment> all) {
-        return Application.recordBytes(
+        return Application.estimateRecordBytes(
                 all.stream().map(one -> one.content().application()).toList());
     }
 
     /** Withdraws a deployment from the members of a scope, together with the directly preceding deployments of the same content. */
     StableVersions without(Assignment undone, String scope) {
-        return withdraw(scope, undone::hasSameBytes, indexOf(one -> one.covers(scope) && !one.hasSameBytes(undone)));
+        return withdraw(
+                scope,
+                undone::hasSameContentExceptTimes,
+                indexOf(one -> one.covers(scope) && !one.hasSameContentExceptTimes(undone)));
     }
 
     /** Makes a version stable for the members in {@code scope} to which it was deployed, and withdraws all later versions from those members. */
     StableVersions returnedTo(Assignment target, String scope) {
-        String members = Selectors.both(target.selector(), scope);
+        String members = Selectors.intersection(target.selector(), scope);
         int index = indexOf(one -> one.content().equals(target.content()) && one.covers(members));
         return index < assignments.size()
                 ? withdraw(members, one -> !one.content().equals(target.content()), index)
@@ -76,24 +79,24 @@ public record StableVersions(List<Assignment> assignments) {
         return (int) assignments.stream().takeWhile(condition.negate()).count();
     }
 
-    private StableVersions withdraw(String scope, Predicate<Assignment> which, int endIndex) {
+    private StableVersions withdraw(String scope, Predicate<Assignment> isWithdrawn, int endIndex) {
         return new StableVersions(Stream.concat(
                         assignments.stream()
                                 .limit(endIndex)
-                                .flatMap(one -> which.test(one) ? one.withdrawnFrom(scope).stream() : Stream.of(one)),
+                                .flatMap(one -> isWithdrawn.test(one) ? one.excluding(scope).stream() : Stream.of(one)),
                         assignments.stream().skip(endIndex))
                 .toList());
     }
 
     /** For each selector, the {@code count} newest versions that differ in more than their file times. */
-    Stream<Content> newest(int count) {
+    Stream<Content> newestPerSelector(int count) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), selector -> new ArrayList<>());
             // A version with exceptions does not count, because the excepted members need the next older version.
             List<Assignment> whole =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
-            if (whole.size() < count && whole.stream().noneMatch(one::hasSameBytes)) {
+            if (whole.size() < count && whole.stream().noneMatch(one::hasSameContentExceptTimes)) {
                 kept.add(one);
             }
         }

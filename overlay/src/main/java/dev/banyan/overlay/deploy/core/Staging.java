@@ -24,7 +24,7 @@ final class Staging {
 
     private final Follower.Actions actions;
     private final Map<Content, Copy> copies = new LinkedHashMap<>();
-    private long inspections;
+    private long lastInspectionNumber;
     private String token = "";
 
     Staging(Follower.Actions actions) {
@@ -33,7 +33,7 @@ final class Staging {
 
     void clear(long nowNanos) {
         copies.clear();
-        downloads.want(nowNanos, List.of(), content -> SupplyPlan.Need.NONE);
+        downloads.setWanted(nowNanos, List.of(), content -> SupplyPlan.Need.NONE);
     }
 
     /** Starts the inspections and requests that are due, and returns the time at which the next request is due. */
@@ -41,9 +41,9 @@ final class Staging {
         if (!token.equals(goal.token())) {
             token = goal.token();
             copies.clear();
-            downloads.retry(nowNanos, content -> true);
+            downloads.resetAttempts(nowNanos, content -> true);
         }
-        List<Content> needed = goal.needed().toList();
+        List<Content> needed = goal.neededVersions().toList();
         copies.keySet().retainAll(needed);
         long wakeNanos = TreeProtocol.NEVER;
         for (Content content : needed) {
@@ -55,19 +55,21 @@ final class Staging {
                 inspect(
                         content,
                         copy,
-                        goal.verifiesCopy() && isTarget(goal, content) && !isConfirmed(goal, content, installed));
-            } else if (lacks(goal, content, installed)) {
-                if (downloads.request(nowNanos, content)) {
+                        goal.verifiesCopy()
+                                && isTarget(goal, content)
+                                && !isInstalledUnderToken(goal, content, installed));
+            } else if (mustDownload(goal, content, installed)) {
+                if (downloads.takeDueRequest(nowNanos, content)) {
                     actions.request(content, goal.head().id());
                 }
                 wakeNanos = Math.min(
                         wakeNanos,
                         downloads
-                                .read(content, download -> download.nextRequestNanos)
+                                .propertyOf(content, download -> download.nextRequestNanos)
                                 .orElseThrow());
             }
         }
-        downloads.want(nowNanos, needed, content -> need(goal, content, installed));
+        downloads.setWanted(nowNanos, needed, content -> need(goal, content, installed));
         return wakeNanos;
     }
 
@@ -75,27 +77,27 @@ final class Staging {
         if (inspection(content).isEmpty()) {
             return SupplyPlan.Need.UNDECIDED;
         }
-        return lacks(goal, content, installed) ? SupplyPlan.Need.LACKING : SupplyPlan.Need.NONE;
+        return mustDownload(goal, content, installed) ? SupplyPlan.Need.LACKING : SupplyPlan.Need.NONE;
     }
 
     private static boolean isTarget(Goal goal, Content content) {
         return goal.target().filter(content::equals).isPresent();
     }
 
-    private static boolean isConfirmed(Goal goal, Content content, Optional<Installed> installed) {
+    private static boolean isInstalledUnderToken(Goal goal, Content content, Optional<Installed> installed) {
         return installed
                 .filter(last -> last.content().equals(content) && last.token().equals(goal.token()))
                 .isPresent();
     }
 
     private void inspect(Content content, Copy copy, boolean verify) {
-        copy.runningInspection = ++inspections;
+        copy.runningInspection = ++lastInspectionNumber;
         copy.verifying = verify;
         actions.inspect(copy.runningInspection, content, verify);
     }
 
     /** Inspects the copies again. Their last known condition applies meanwhile. */
-    void refresh(boolean verify) {
+    void inspectAgain(boolean verify) {
         copies.forEach((content, copy) -> {
             if (copy.inspection != null
                     && !downloads.isReceiving(content)
@@ -105,7 +107,7 @@ final class Staging {
         });
     }
 
-    void inspected(long number, Inspection result) {
+    void inspectionEnded(long number, Inspection result) {
         for (Copy copy : copies.values()) {
             if (copy.runningInspection == number) {
                 copy.inspection = result;
@@ -116,7 +118,7 @@ final class Staging {
     }
 
     /** Inspects the copies again after a switch, because the link may have changed. */
-    void switched() {
+    void inspectAfterSwitch() {
         copies.forEach((content, copy) -> {
             if (!downloads.isReceiving(content)) {
                 copy.inspection = null;
@@ -125,8 +127,8 @@ final class Staging {
         });
     }
 
-    void received(long nowNanos, Content content, String holder, Optional<String> failure) {
-        downloads.received(nowNanos, content, holder, failure);
+    void transferEnded(long nowNanos, Content content, String holder, Optional<String> failure) {
+        downloads.transferEnded(nowNanos, content, holder, failure);
         copies.forEach((version, copy) -> {
             if (failure.isEmpty() && Downloads.key(version).equals(Downloads.key(content))) {
                 copy.inspection = null;
@@ -140,25 +142,26 @@ final class Staging {
     }
 
     /** Whether the member has to download the version. Drift of a running version is only reported, until a repair or a deployment. */
-    private boolean lacks(Goal goal, Content content, Optional<Installed> installed) {
-        boolean isRunning =
-                isConfirmed(goal, content, installed) && installed.orElseThrow().outcome() == Installed.Outcome.HEALTHY;
+    private boolean mustDownload(Goal goal, Content content, Optional<Installed> installed) {
+        boolean isRunning = isInstalledUnderToken(goal, content, installed)
+                && installed.orElseThrow().outcome() == Installed.Outcome.HEALTHY;
         return !isRunning
                 && inspection(content)
                         .filter(found -> found.presence() == Inspection.Presence.MISSING
                                 || (found.presence() == Inspection.Presence.MODIFIED
-                                        && goal.replacesModified(downloads
-                                                .read(content, Download::isExpected)
+                                        && goal.replacesModifiedCopy(downloads
+                                                .propertyOf(content, Download::isExpected)
                                                 .orElse(true))
                                         && isTarget(goal, content)
-                                        && !isConfirmed(goal, content, installed)))
+                                        && !isInstalledUnderToken(goal, content, installed)))
                         .isPresent();
     }
 
-    boolean has(Goal goal, Content content, Optional<Installed> installed) {
+    boolean canActivate(Goal goal, Content content, Optional<Installed> installed) {
         return inspection(content)
                 .filter(found -> found.presence() == Inspection.Presence.INTACT
-                        || (found.presence() == Inspection.Presence.MODIFIED && !lacks(goal, content, installed)))
+                        || (found.presence() == Inspection.Presence.MODIFIED
+                                && !mustDownload(goal, content, installed)))
                 .isPresent();
     }
 

@@ -31,47 +31,49 @@ public final class Standby {
     }
 
     /** A step that every survey since {@code sinceNanos} has allowed. */
-    private record Due(Step step, Optional<Position> position, long sinceNanos, int surveys) {}
+    private record PendingStep(Step step, Optional<Position> position, long sinceNanos, int surveys) {}
 
     private final String self;
     private final Set<String> deployers;
-    private final boolean hasFailed;
-    private @Nullable Due due;
+    private final boolean hasFailedToDrive;
+    private @Nullable PendingStep pendingStep;
 
     /**
      * @param deployers the names in {@code banyan.deploy.from}, in upper or lower case
-     * @param hasFailed whether this node has just been unable to record a step; the other deployers then go first
+     * @param hasFailedToDrive whether this node has just been unable to record a step; the other deployers then go first
      */
-    public Standby(String self, Set<String> deployers, boolean hasFailed) {
+    public Standby(String self, Set<String> deployers, boolean hasFailedToDrive) {
         this.self = self;
         this.deployers = deployers;
-        this.hasFailed = hasFailed;
+        this.hasFailedToDrive = hasFailedToDrive;
     }
 
     /**
      * Returns the generation to record and drive, which is the head itself if this node resumes its own rollout; empty if it has to wait.
      *
      * @param head in a phase that needs a driver
-     * @param raw taken with this node as the author, and the head's {@link Position}; if the driver is still driving, its report alone suffices
+     * @param rawSurvey taken with this node as the author, and the head's {@link Position}; if the driver is still driving, its report alone suffices
      */
-    public Optional<Generation> step(long nowNanos, Generation head, Survey raw) {
-        Survey survey = raw.relativeTo(head);
+    public Optional<Generation> step(long nowNanos, Generation head, Survey rawSurvey) {
+        Survey survey = rawSurvey.relativeTo(head);
         Step step = allowedStep(head, survey);
         if (step == Step.WAIT) {
-            due = null;
+            pendingStep = null;
             return Optional.empty();
         }
         Optional<Position> position = Position.of(head);
-        Due now = due != null && due.step() == step && due.position().equals(position)
-                ? new Due(step, position, due.sinceNanos(), due.surveys() + 1)
-                : new Due(step, position, nowNanos, 1);
-        due = now;
-        if (resumes(head)) {
+        PendingStep updated = pendingStep != null
+                        && pendingStep.step() == step
+                        && pendingStep.position().equals(position)
+                ? new PendingStep(step, position, pendingStep.sinceNanos(), pendingStep.surveys() + 1)
+                : new PendingStep(step, position, nowNanos, 1);
+        pendingStep = updated;
+        if (resumesOwnRollout(head)) {
             // Keep the epoch, so that a successor of which this node has not yet learned stays in charge.
             return Optional.of(head);
         }
-        if (now.surveys() < SURVEYS_MIN
-                || nowNanos - now.sinceNanos()
+        if (updated.surveys() < SURVEYS_MIN
+                || nowNanos - updated.sinceNanos()
                         < TAKEOVER_DELAY
                                 .plus(INTERVAL.multipliedBy(rank(head, survey)))
                                 .toNanos()) {
@@ -85,37 +87,37 @@ public final class Standby {
                                 Progress.Phase.ABORTED,
                                 progress.waves().closed(),
                                 progress.targets(),
-                                Driver.withReported(head, failed(head, survey), survey))));
+                                Driver.failuresWithReported(head, failedMembers(head, survey), survey))));
     }
 
-    private boolean resumes(Generation head) {
-        return !hasFailed && head.progress().turn().driver().equals(self);
+    private boolean resumesOwnRollout(Generation head) {
+        return !hasFailedToDrive && head.progress().turn().driver().equals(self);
     }
 
     private Step allowedStep(Generation head, Survey survey) {
         Strategy.Gate gate = head.intent().strategy().gate();
         Quorum quorum = Quorum.of(head, survey);
-        if (survey.is(head.progress().turn().driver(), Report.Flag.DRIVES)
-                || !survey.with(Report.Flag.AHEAD).isEmpty()
+        if (survey.hasFlag(head.progress().turn().driver(), Report.Flag.DRIVES)
+                || !survey.membersWith(Report.Flag.AHEAD).isEmpty()
                 || !quorum.mayDrive()) {
             return Step.WAIT;
         }
-        if (resumes(head) || quorum.mayTakeOver()) {
+        if (resumesOwnRollout(head) || quorum.mayTakeOver()) {
             return Step.TAKE_OVER;
         }
         // The driver may be running in another partition, but it cannot succeed without these members.
-        return gate.rollsBack() && failed(head, survey).size() > gate.maxFailures() ? Step.ROLL_BACK : Step.WAIT;
+        return gate.rollsBack() && failedMembers(head, survey).size() > gate.maxFailures() ? Step.ROLL_BACK : Step.WAIT;
     }
 
-    private static List<String> failed(Generation head, Survey survey) {
-        return survey.in(Report.State.FAILED).stream()
-                .filter(member -> head.admits(member)
+    private static List<String> failedMembers(Generation head, Survey survey) {
+        return survey.membersIn(Report.State.FAILED).stream()
+                .filter(member -> head.isInOpenWave(member)
                         || head.progress().targets().switched().contains(member))
                 .toList();
     }
 
     private long rank(Generation head, Survey survey) {
-        return hasFailed
+        return hasFailedToDrive
                 ? RANK_MAX + 1
                 : survey.reports().keySet().stream()
                         .filter(member -> member.compareTo(self) < 0

@@ -28,13 +28,13 @@ public record Survey(
 
         relative.replaceAll((member, report) -> report.relativeTo(token));
         return new Survey(relative, silent, sites, matches)
-                .running(head.intent().desired());
+                .withHookFlagsOf(head.intent().desired());
     }
 
     /** Adds to each report the flags that the member would have if it ran the hooks of this version. */
-    public Survey running(Content version) {
+    public Survey withHookFlagsOf(Content version) {
         SortedMap<String, Report> all = new TreeMap<>(reports);
-        all.replaceAll((member, report) -> report.running(version.application()));
+        all.replaceAll((member, report) -> report.withHookFlagsOf(version.application()));
         return new Survey(all, silent, sites, matches);
     }
 
@@ -51,17 +51,17 @@ public record Survey(
 
     public SortedMap<String, Report> targets() {
         SortedMap<String, Report> targets = new TreeMap<>(reports);
-        targets.values().removeIf(report -> !report.state().follows());
+        targets.values().removeIf(report -> !report.state().isTarget());
         return targets;
     }
 
     /** The members in a state, sorted. */
-    public List<String> in(Report.State state) {
-        return where(report -> report.state() == state);
+    public List<String> membersIn(Report.State state) {
+        return membersWhere(report -> report.state() == state);
     }
 
     /** The members whose reports meet a condition, sorted. */
-    public List<String> where(Predicate<Report> condition) {
+    public List<String> membersWhere(Predicate<Report> condition) {
         return reports.entrySet().stream()
                 .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
@@ -69,18 +69,18 @@ public record Survey(
     }
 
     /** The targets that respond, followed by the silent ones, which catch up later. */
-    public Stream<String> selected() {
+    public Stream<String> selectedMembers() {
         return Stream.concat(targets().keySet().stream(), silent.stream());
     }
 
-    public boolean is(String member, Report.Flag flag) {
+    public boolean hasFlag(String member, Report.Flag flag) {
         Report report = reports.get(member);
         return report != null && report.is(flag);
     }
 
     /** The members that have responded with a flag, sorted. */
-    public List<String> with(Report.Flag flag) {
-        return where(report -> report.is(flag));
+    public List<String> membersWith(Report.Flag flag) {
+        return membersWhere(report -> report.is(flag));
     }
 
     /** Whether most targets that follow the same generation know a later state of its rollout. The survey must be {@linkplain #relativeTo relative}. */
@@ -94,9 +94,9 @@ public record Survey(
     }
 
     /** Whether an assignment applies to any member that matches the selector {@code scope}. */
-    boolean concerns(Assignment assignment, String scope) {
+    boolean appliesInScope(Assignment assignment, String scope) {
         return assignment.covers(scope)
-                || selected()
+                || selectedMembers()
                         .anyMatch(member -> matches.test(member, scope)
                                 && assignment.appliesTo(selector -> matches.test(member, selector)));
     }

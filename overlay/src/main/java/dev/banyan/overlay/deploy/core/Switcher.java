@@ -42,7 +42,7 @@ final class Switcher {
     private @Nullable Activation activation;
 
     /** The activation that was abandoned because its drain failed. Cleared when the goal's {@link Generation#token} changes. */
-    private Optional<Installed> refused = Optional.empty();
+    private Optional<Installed> failedToDrain = Optional.empty();
 
     /** The last version whose hook drained the member. Cleared when an activation succeeds. */
     private Optional<Content> drainedBy;
@@ -64,7 +64,7 @@ final class Switcher {
                 .map(Installed::content)
                 .filter(version -> wiring.programs().has(Follower.Program.BEFORE_SWITCH, version));
         this.health = new HealthMonitor(wiring.programs(), wiring.actions(), () -> installed);
-        this.permit = new PermitClient(wiring.actions()::permit);
+        this.permit = new PermitClient(wiring.actions()::requestPermit);
         this.nextRetryNanos = nowNanos + FIRST_RETRY_NANOS;
     }
 
@@ -76,8 +76,8 @@ final class Switcher {
         return drainedBy;
     }
 
-    Optional<Installed> refused() {
-        return refused;
+    Optional<Installed> failedToDrain() {
+        return failedToDrain;
     }
 
     boolean isActivating() {
@@ -89,11 +89,11 @@ final class Switcher {
     }
 
     /** Whether the member is activating the version of a superseded rollout. Its hook may hang, so the new rollout must not wait for it. */
-    boolean isSuperseded(Goal to) {
+    boolean isActivatingSuperseded(Goal currentGoal) {
         return activation != null
-                && to.isRollout()
-                && !to.admitted()
-                && !isEitherOf(activation.target.content(), to.target(), to.stable());
+                && currentGoal.isRollout()
+                && !currentGoal.admitted()
+                && !isEitherOf(activation.target.content(), currentGoal.target(), currentGoal.stable());
     }
 
     private static boolean isEitherOf(Content content, Optional<Content> one, Optional<Content> other) {
@@ -113,8 +113,8 @@ final class Switcher {
         return activation == null && hasOutcome(Installed.Outcome.HEALTHY) && health.isSuspect();
     }
 
-    boolean isCheckDecisive(long nowNanos) {
-        return activation == null ? health.isLastChance() : activation.isCheckDecisive(nowNanos);
+    boolean wouldReportCheckFailure(long nowNanos) {
+        return activation == null ? health.isOneFailureFromOutage() : activation.wouldReportCheckFailure(nowNanos);
     }
 
     void forget() {
@@ -130,94 +130,99 @@ final class Switcher {
 
     void hookEnded(long nowNanos, Follower.Result result) {
         if (isSwitching()) {
-            staging.switched();
+            staging.inspectAfterSwitch();
         }
         Objects.requireNonNull(activation).hookEnded(nowNanos, result);
         finishIfEnded(nowNanos, activation);
     }
 
-    void checked(long nowNanos, long number, Follower.Result result) {
-        if (!health.checked(nowNanos, number, result)) {
+    void healthCheckEnded(long nowNanos, long number, Follower.Result result) {
+        if (!health.recordResult(nowNanos, number, result)) {
             return;
         }
         if (activation != null) {
-            activation.checked(nowNanos, result);
+            activation.healthCheckEnded(nowNanos, result);
             finishIfEnded(nowNanos, activation);
-        } else if (goal != null && goal.isRollout() && health.outage().isPresent() && hasPassed(goal)) {
+        } else if (goal != null && goal.isRollout() && health.outage().isPresent() && hasPassedGate(goal)) {
             // Stored, so that the outage counts even if it ends before a driver has seen it.
-            finish(nowNanos, new Follower.Result("became unhealthy: " + result.failure(), result.output()));
+            recordOutcome(nowNanos, new Follower.Result("became unhealthy: " + result.failure(), result.output()));
         }
     }
 
-    private boolean hasPassed(Goal to) {
+    private boolean hasPassedGate(Goal currentGoal) {
         return installed
-                .filter(last -> last.token().equals(to.token())
-                        && last.is(to.head().intent().desired(), Installed.Outcome.HEALTHY))
+                .filter(last -> last.token().equals(currentGoal.token())
+                        && last.matches(currentGoal.head().intent().desired(), Installed.Outcome.HEALTHY))
                 .isPresent();
     }
 
     private void finishIfEnded(long nowNanos, Activation running) {
         if (running.step() == Activation.Step.ENDED) {
             activation = null;
-            finish(nowNanos, running.result());
+            recordOutcome(nowNanos, running.result());
         }
     }
 
-    private void finish(long nowNanos, Follower.Result result) {
+    private void recordOutcome(long nowNanos, Follower.Result result) {
         boolean isHealthy = result.failure().isEmpty();
         save(installed
                 .orElseThrow()
-                .ended(
+                .withOutcome(
                         isHealthy ? Installed.Outcome.HEALTHY : Installed.Outcome.FAILED,
                         result.failure(),
                         result.output()));
         drainedBy = drainedBy.filter(any -> !isHealthy);
-        if (isHealthy && refused.isEmpty()) {
+        if (isHealthy && failedToDrain.isEmpty()) {
             permit.release();
         } else {
-            failed(nowNanos);
+            scheduleRetryAndReportFailure(nowNanos);
         }
     }
 
-    private void failed(long nowNanos) {
+    private void scheduleRetryAndReportFailure(long nowNanos) {
         nextRetryNanos = nowNanos + Backoff.doubled(FIRST_RETRY_NANOS, retries);
-        permit.failed(nowNanos);
+        permit.reportFailure(nowNanos);
     }
 
     /** Takes the steps that are due, and returns the time at which the next step is due. */
-    long reconcile(long nowNanos, Goal to) {
-        if (goal == null || !goal.token().equals(to.token())) {
+    long reconcile(long nowNanos, Goal currentGoal) {
+        if (goal == null || !goal.token().equals(currentGoal.token())) {
             retries = 0;
-            refused = Optional.empty();
+            failedToDrain = Optional.empty();
             health.makeCheckDue();
             if (permit.isFailed()) {
                 permit.release();
             }
         }
-        goal = to;
+        goal = currentGoal;
         if (activation != null) {
-            proceed(
+            switchOrAbandon(
                     nowNanos,
                     activation,
-                    to.run(),
-                    isWithdrawn(activation, to) && to.run().isPresent());
+                    currentGoal.run(),
+                    isWithdrawn(activation, currentGoal) && currentGoal.run().isPresent());
         }
-        long wakeNanos = activation == null ? advance(nowNanos, to) : TreeProtocol.NEVER;
-        Intent intent = to.head().intent();
+        long wakeNanos = activation == null ? startActivationIfDue(nowNanos, currentGoal) : TreeProtocol.NEVER;
+        Intent intent = currentGoal.head().intent();
         if (activation != null) {
             // Cancelling the hook early gains nothing if the member has no version to return to.
-            boolean isUrgent = to.head().isImmediate() && to.run().isPresent();
-            wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), isUrgent);
+            boolean isUrgent =
+                    currentGoal.head().isImmediate() && currentGoal.run().isPresent();
+            wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, currentGoal), isUrgent);
         } else if (hasOutcome(Installed.Outcome.HEALTHY)) {
             wakeNanos = Math.min(
                     wakeNanos,
-                    health.poll(nowNanos, installed.orElseThrow(), intent, to.isRollout() || !isOnRunVersion(to)));
+                    health.poll(
+                            nowNanos,
+                            installed.orElseThrow(),
+                            intent,
+                            currentGoal.isRollout() || !hasVersionToRun(currentGoal)));
         }
         return Math.min(wakeNanos, permit.poll(nowNanos));
     }
 
-    private boolean isOnRunVersion(Goal to) {
-        return to.run().isEmpty() || to.run().equals(installed.map(Installed::content));
+    private boolean hasVersionToRun(Goal currentGoal) {
+        return currentGoal.run().isEmpty() || currentGoal.run().equals(installed.map(Installed::content));
     }
 
     /**
@@ -228,7 +233,7 @@ final class Switcher {
     long windDown(long nowNanos, Optional<Generation> head, boolean isDeleted) {
         permit.release();
         if (activation != null) {
-            proceed(nowNanos, activation, Optional.empty(), isDeleted);
+            switchOrAbandon(nowNanos, activation, Optional.empty(), isDeleted);
         }
         if (activation == null) {
             health.reset();
@@ -237,20 +242,24 @@ final class Switcher {
                     .or(() -> installed.map(Installed::generation).flatMap(wiring.history()))
                     .or(() -> head)
                     .filter(any -> !isDeleted && hasOutcome(Installed.Outcome.PENDING))
-                    .ifPresent(known -> begin(installed.orElseThrow(), known).switchOver(nowNanos));
+                    .ifPresent(known ->
+                            newActivation(installed.orElseThrow(), known).switchVersion(nowNanos));
         }
         return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
     }
 
     /** Whether the member is to leave the version that it is activating, and has staged the replacement if there is one. */
-    private boolean isWithdrawn(Activation running, Goal to) {
-        return refused.isEmpty()
-                && !isEitherOf(running.target.content(), to.run(), to.stable())
-                && to.run().map(run -> staging.has(to, run, installed)).orElse(to.reverts());
+    private boolean isWithdrawn(Activation running, Goal currentGoal) {
+        return failedToDrain.isEmpty()
+                && !isEitherOf(running.target.content(), currentGoal.run(), currentGoal.stable())
+                && currentGoal
+                        .run()
+                        .map(run -> staging.canActivate(currentGoal, run, installed))
+                        .orElse(currentGoal.reverts());
     }
 
     /** Switches once the drain has ended, or abandons an unwanted activation while none of its hooks is running. */
-    private void proceed(long nowNanos, Activation running, Optional<Content> wanted, boolean isReplaced) {
+    private void switchOrAbandon(long nowNanos, Activation running, Optional<Content> wanted, boolean isReplaced) {
         if (running.step() == Activation.Step.CHECKING && isReplaced) {
             activation = null;
             health.reset();
@@ -260,34 +269,40 @@ final class Switcher {
                 activation = null;
             } else if (drain.failure().isEmpty() || running.target.rollback() || wasBroken) {
                 save(running.target);
-                running.switchOver(nowNanos);
+                running.switchVersion(nowNanos);
             } else {
                 activation = null;
-                refused = Optional.of(running.target.ended(Installed.Outcome.FAILED, drain.failure(), drain.output()));
-                failed(nowNanos);
+                failedToDrain = Optional.of(
+                        running.target.withOutcome(Installed.Outcome.FAILED, drain.failure(), drain.output()));
+                scheduleRetryAndReportFailure(nowNanos);
             }
         }
     }
 
-    private long advance(long nowNanos, Goal to) {
-        Content run = to.run().orElse(null);
-        refused = refused.filter(known -> isEitherOf(known.content(), to.run(), to.target()));
-        Installed last = refused.filter(known -> known.content().equals(run))
+    private long startActivationIfDue(long nowNanos, Goal currentGoal) {
+        Content run = currentGoal.run().orElse(null);
+        failedToDrain =
+                failedToDrain.filter(known -> isEitherOf(known.content(), currentGoal.run(), currentGoal.target()));
+        Installed last = failedToDrain
+                .filter(known -> known.content().equals(run))
                 .or(() -> installed.filter(known -> known.content().equals(run)))
                 .orElse(null);
-        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null || isDrainedButUnready(to, run))) {
+        if (hasOutcome(Installed.Outcome.PENDING)
+                && (run == null || last != null || isDrainedButUnready(currentGoal, run))) {
             // After a restart, or a drain that no switch has followed.
-            begin(installed.orElseThrow(), to.head()).switchOver(nowNanos);
+            newActivation(installed.orElseThrow(), currentGoal.head()).switchVersion(nowNanos);
             return TreeProtocol.NEVER;
         }
-        boolean mayRetry =
-                last != null && last.outcome() == Installed.Outcome.FAILED && !to.isRollout() && retries < RETRIES_MAX;
+        boolean mayRetry = last != null
+                && last.outcome() == Installed.Outcome.FAILED
+                && !currentGoal.isRollout()
+                && retries < RETRIES_MAX;
         boolean isRetry = mayRetry && nowNanos >= nextRetryNanos;
-        boolean isStaged = run != null && staging.has(to, run, installed);
-        if (run != null && isStaged && (last == null || isRetry || needsReactivation(to, last))) {
-            if (mayStart(nowNanos, to, isRetry)) {
+        boolean isStaged = run != null && staging.canActivate(currentGoal, run, installed);
+        if (run != null && isStaged && (last == null || isRetry || needsReactivation(currentGoal, last))) {
+            if (mayStart(nowNanos, currentGoal, isRetry)) {
                 retries += isRetry ? 1 : 0;
-                start(nowNanos, to, run);
+                startActivation(nowNanos, currentGoal, run);
             }
             return TreeProtocol.NEVER;
         }
@@ -296,29 +311,30 @@ final class Switcher {
         }
         if (last != null
                 && last.outcome() == Installed.Outcome.HEALTHY
-                && !last.token().equals(to.token())
-                && to.target().equals(to.run())
+                && !last.token().equals(currentGoal.token())
+                && currentGoal.target().equals(currentGoal.run())
                 && isStaged
                 && isLinked(last)
                 && !health.isSuspect()
-                && !(to.isRollout() && isDown())) {
-            save(last.confirmed(to));
+                && !(currentGoal.isRollout() && isDown())) {
+            save(last.confirmedFor(currentGoal));
         }
         return mayRetry && !isRetry ? nextRetryNanos : TreeProtocol.NEVER;
     }
 
     /** Whether the member has been drained, and cannot switch now. */
-    private boolean isDrainedButUnready(Goal to, Content run) {
+    private boolean isDrainedButUnready(Goal currentGoal, Content run) {
         return installed.orElseThrow().run().isEmpty()
                 && staging.inspection(run).isPresent()
-                && !staging.has(to, run, installed);
+                && !staging.canActivate(currentGoal, run, installed);
     }
 
     /** Whether the installed version must be activated again, as it failed, is not linked or is unhealthy. False until the token changes. */
-    private boolean needsReactivation(Goal to, Installed last) {
-        boolean restarts = (to.admitted() || to.head().progress().repairs()) && isDown() && !health.isSuspect();
-        return (to.admitted() || !to.isRollout())
-                && !last.token().equals(to.token())
+    private boolean needsReactivation(Goal currentGoal, Installed last) {
+        boolean restarts =
+                (currentGoal.admitted() || currentGoal.head().progress().repairs()) && isDown() && !health.isSuspect();
+        return (currentGoal.admitted() || !currentGoal.isRollout())
+                && !last.token().equals(currentGoal.token())
                 && (last.outcome() == Installed.Outcome.FAILED || !isLinked(last) || restarts);
     }
 
@@ -326,10 +342,10 @@ final class Switcher {
         return staging.inspection(last.content()).filter(Inspection::isCurrent).isPresent();
     }
 
-    private boolean mayStart(long nowNanos, Goal to, boolean isRetry) {
-        Generation head = to.head();
+    private boolean mayStart(long nowNanos, Goal currentGoal, boolean isRetry) {
+        Generation head = currentGoal.head();
         int limit = head.progress().waves().limit();
-        if (to.admitted() || limit == 0 || isDown() || head.isImmediate()) {
+        if (currentGoal.admitted() || limit == 0 || isDown() || head.isImmediate()) {
             if (!isRetry) {
                 permit.release();
             }
@@ -340,69 +356,74 @@ final class Switcher {
         }
         // Other members' failures block only a member that runs a version, and never a rollback.
         boolean isNew = installed.isEmpty()
-                && to.run()
+                && currentGoal
+                        .run()
                         .flatMap(staging::inspection)
                         .flatMap(Inspection::sent)
                         .isEmpty();
-        int maxFailures = isNew || to.reverts()
+        int maxFailures = isNew || currentGoal.reverts()
                 ? Integer.MAX_VALUE
                 : head.intent().strategy().gate().maxFailures();
-        return permit.acquire(
+        return permit.tryAcquire(
                 nowNanos,
                 new Permits.Request(
-                        to.token() + (isNew ? "/new" : ""), wiring.self(), Permits.Use.WAITING, limit, maxFailures));
+                        currentGoal.token() + (isNew ? "/new" : ""),
+                        wiring.self(),
+                        Permits.Use.WAITING,
+                        limit,
+                        maxFailures));
     }
 
-    private void start(long nowNanos, Goal to, Content content) {
+    private void startActivation(long nowNanos, Goal currentGoal, Content content) {
         Inspection found = staging.inspection(content).orElseThrow();
         Optional<Installed> before = installed.or(() -> found.sent().map(Installed::ofSent));
-        boolean adopts =
+        boolean adoptsSentVersion =
                 installed.isEmpty() && found.isCurrent() && found.sent().equals(Optional.of(content));
         // The ID of the hook's run is derived from the previous ID, so that it is unique even across restarts.
-        String run = adopts
+        String run = adoptsSentVersion
                 ? ""
-                : Sha256.hex(to.token()
+                : Sha256.hex(currentGoal.token()
                         + content.version()
                         + installed.map(Installed::run).orElse(""));
         Installed next = new Installed(
                 content,
-                to.token(),
-                to.head().id(),
+                currentGoal.token(),
+                currentGoal.head().id(),
                 run,
                 Installed.Outcome.PENDING,
                 "",
                 List.of(),
-                before.filter(last -> to.stable().isEmpty()).flatMap(this::beforeDeployment),
+                before.filter(last -> currentGoal.stable().isEmpty()).flatMap(this::versionBeforeDeployment),
                 before.map(last -> last.content().equals(content) && last.outcome() == Installed.Outcome.FAILED
                                 ? last.previous()
                                 : last.content().version())
                         .orElse(""),
-                to.reverts() && installed.isPresent());
+                currentGoal.reverts() && installed.isPresent());
         wasBroken = hasOutcome(Installed.Outcome.FAILED) || health.outage().isPresent();
         boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH, content)
-                && !adopts
-                && !(next.rollback() && (isDown() || to.head().isImmediate()));
-        refused = Optional.empty();
+                && !adoptsSentVersion
+                && !(next.rollback() && (isDown() || currentGoal.head().isImmediate()));
+        failedToDrain = Optional.empty();
         if (drains) {
             drainedBy = Optional.of(content);
             before.filter(last -> last.outcome() == Installed.Outcome.HEALTHY)
-                    .ifPresent(last -> save(last.drained(next.sent())));
-            begin(next, to.head()).drain(nowNanos);
+                    .ifPresent(last -> save(last.whileDrained(next.sent())));
+            newActivation(next, currentGoal.head()).drain(nowNanos);
         } else {
             save(next);
-            begin(next, to.head()).switchOver(nowNanos);
+            newActivation(next, currentGoal.head()).switchVersion(nowNanos);
         }
     }
 
     /** The version that ran before this deployment: a sent version, or a version from another environment or an earlier cluster. */
-    private Optional<Content> beforeDeployment(Installed last) {
+    private Optional<Content> versionBeforeDeployment(Installed last) {
         return last.outcome() == Installed.Outcome.HEALTHY
                         && wiring.history().apply(last.generation()).isEmpty()
                 ? Optional.of(last.content())
                 : last.sent();
     }
 
-    private Activation begin(Installed next, Generation head) {
+    private Activation newActivation(Installed next, Generation head) {
         activation = new Activation(next, drainedBy, head.intent(), health, wiring);
         return activation;
     }

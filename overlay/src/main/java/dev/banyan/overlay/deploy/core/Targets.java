@@ -41,13 +41,13 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
     }
 
     /** The number of members against which the reachable share is measured. */
-    public int known() {
+    public int knownCount() {
         return unnamed
                 + (int) missed.values().stream().filter(count -> count <= 1).count();
     }
 
-    /** The names of the members that {@link #known} counts; empty if the record has no room for all of them. */
-    Set<String> counted() {
+    /** The names of the members that {@link #knownCount} counts; empty if the record has no room for all of them. */
+    Set<String> countedNames() {
         Set<String> names = new TreeSet<>(missed.keySet());
         names.removeIf(member -> unnamed > 0 || missed.getOrDefault(member, 0) > 1);
         return names;
@@ -61,7 +61,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         survey.targets().keySet().forEach(member -> next.put(member, 0));
         int added = next.size() - missed.size();
         survey.reports().forEach((member, report) -> {
-            if (!report.state().follows()) {
+            if (!report.state().isTarget()) {
                 next.remove(member);
             }
         });
@@ -69,7 +69,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
     }
 
     /** Increments each count in {@link #missed}, and drops the members at the limit. Applied after a completed rollout. */
-    Targets aged() {
+    Targets withMissedIncremented() {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> {
             if (count < MISSED_MAX) {
@@ -87,6 +87,6 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
                         .thenComparing(entry -> !switched.contains(entry.getKey())))
                 .limit(namesMax)
                 .forEach(entry -> kept.put(entry.getKey(), entry.getValue()));
-        return new Targets(kept, known() - new Targets(kept, 0).known(), switched);
+        return new Targets(kept, knownCount() - new Targets(kept, 0).knownCount(), switched);
     }
 }

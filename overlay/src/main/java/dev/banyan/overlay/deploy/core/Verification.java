@@ -26,29 +26,29 @@ public final class Verification {
     }
 
     /** Records the responses to a request to verify. */
-    public void requested(Survey responses) {
-        accepted.addAll(responses.where(Verification::canVerify));
+    public void recordResponses(Survey responses) {
+        accepted.addAll(responses.membersWhere(Verification::canVerify));
     }
 
-    public List<String> due(long nowNanos, Survey survey) {
+    public List<String> membersToAskAgain(long nowNanos, Survey survey) {
         return nowNanos >= deadlineNanos
                 ? List.of()
-                : missed(survey).limit(REPEATED_MAX).toList();
+                : notAccepted(survey).limit(REPEATED_MAX).toList();
     }
 
     /** Whether the verification is over: no member is verifying, and none is still awaited. */
     public boolean isFinished(long nowNanos, Survey survey) {
-        boolean awaitsMember = missed(survey).findAny().isPresent()
-                || !survey.in(Report.State.BEHIND).isEmpty()
-                || !survey.in(Report.State.ACTIVATING).isEmpty();
-        return survey.with(Report.Flag.VERIFYING).isEmpty() && (!awaitsMember || nowNanos >= deadlineNanos);
+        boolean awaitsMember = notAccepted(survey).findAny().isPresent()
+                || !survey.membersIn(Report.State.BEHIND).isEmpty()
+                || !survey.membersIn(Report.State.ACTIVATING).isEmpty();
+        return survey.membersWith(Report.Flag.VERIFYING).isEmpty() && (!awaitsMember || nowNanos >= deadlineNanos);
     }
 
     /**
      * Marks the members that never accepted the request as silent, so that they do not pass as verified.
      */
-    public Survey result(Survey survey) {
-        List<String> missed = missed(survey).toList();
+    public Survey withUnverifiedAsSilent(Survey survey) {
+        List<String> missed = notAccepted(survey).toList();
         NavigableMap<String, Report> reports = new TreeMap<>(survey.reports());
         missed.forEach(reports::remove);
         return new Survey(
@@ -60,8 +60,8 @@ public final class Verification {
                 survey.matches());
     }
 
-    private Stream<String> missed(Survey survey) {
-        return survey.where(Verification::canVerify).stream().filter(member -> !accepted.contains(member));
+    private Stream<String> notAccepted(Survey survey) {
+        return survey.membersWhere(Verification::canVerify).stream().filter(member -> !accepted.contains(member));
     }
 
     private static boolean canVerify(Report report) {

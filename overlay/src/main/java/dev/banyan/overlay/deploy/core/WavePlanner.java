@@ -18,7 +18,7 @@ public final class WavePlanner {
      * @param waiting the members that have not been activated
      * @param size the maximum number of members; 0 for no limit
      */
-    static List<String> next(List<String> waiting, int size, Strategy strategy, Survey survey) {
+    static List<String> nextWave(List<String> waiting, int size, Strategy strategy, Survey survey) {
         List<String> ordered = ordered(waiting, strategy, survey);
         String site = survey.siteOf(ordered.get(0));
         int limit = size == 0 && !strategy.bySite()
@@ -33,7 +33,7 @@ public final class WavePlanner {
     /** The canaries. A member without a hook or health check would pass whatever the version does, so it comes last. */
     static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
         return ordered(waiting, strategy, survey).stream()
-                .sorted(Comparator.comparing(member -> !survey.is(member, Report.Flag.CHECKED)))
+                .sorted(Comparator.comparing(member -> !survey.hasFlag(member, Report.Flag.CHECKED)))
                 .limit(Math.min(count, MemberHashes.SIZE_MAX))
                 .toList();
     }
@@ -49,21 +49,21 @@ public final class WavePlanner {
                 ranks.put(member, strategy.bySite() ? 0 : counts.merge(survey.siteOf(member), 1, Integer::sum)));
         return members.stream()
                 .sorted(Comparator.comparing((String member) -> strategy.bySite() ? survey.siteOf(member) : "")
-                        .thenComparing(member -> !survey.is(member, Report.Flag.DOWN))
+                        .thenComparing(member -> !survey.hasFlag(member, Report.Flag.DOWN))
                         .thenComparing(member -> ranks.getOrDefault(member, 0))
                         .thenComparing(survey::siteOf))
                 .toList();
     }
 
     /** The waves of a rollout to the targets of a survey, if none of them fails. */
-    public static List<List<String>> all(Strategy strategy, Survey survey) {
+    public static List<List<String>> allWaves(Strategy strategy, Survey survey) {
         Set<String> waiting = new TreeSet<>(survey.targets().keySet());
         int size = strategy.waveSize(waiting.size());
         List<List<String>> waves = new ArrayList<>();
         while (!waiting.isEmpty()) {
             List<String> wave = waves.isEmpty() && strategy.canary() > 0
                     ? canaries(List.copyOf(waiting), strategy.canary(), strategy, survey)
-                    : next(List.copyOf(waiting), size, strategy, survey);
+                    : nextWave(List.copyOf(waiting), size, strategy, survey);
             waves.add(wave);
             wave.forEach(waiting::remove);
         }

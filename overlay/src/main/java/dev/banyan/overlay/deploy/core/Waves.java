@@ -25,7 +25,7 @@ public record Waves(
         return new Waves(0, List.of(), MemberHashes.NONE, false, false, limit);
     }
 
-    Waves next(String salt, List<String> members, boolean everyone, int nextLimit) {
+    Waves withNextWave(String salt, List<String> members, boolean everyone, int nextLimit) {
         List<Integer> all = Stream.concat(sizes.stream(), Stream.of(members.size()))
                 .skip(sizes.size() == SIZES_MAX ? 1 : 0)
                 .toList();
@@ -42,11 +42,11 @@ public record Waves(
         return new Waves(count, sizes, MemberHashes.NONE, false, promoted, limit);
     }
 
-    Waves unlimited() {
+    Waves withoutLimit() {
         return new Waves(count, sizes, open, forEveryone, promoted, 0);
     }
 
-    Waves promote() {
+    Waves afterPromotion() {
         return new Waves(count, sizes, open, forEveryone, true, limit);
     }
 }

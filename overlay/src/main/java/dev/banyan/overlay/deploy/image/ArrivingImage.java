@@ -24,7 +24,7 @@ final class ArrivingImage implements ContentSink {
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** The length of the transfer's manifest, the list of files with which the stream begins. It is not the OCI manifest. */
-    private final long listBytes;
+    private final long manifestBytes;
 
     private final LongSupplier nanoClock;
     private @Nullable VerifiedFile file;
@@ -32,28 +32,28 @@ final class ArrivingImage implements ContentSink {
     private long stallDeadlineNanos;
     private boolean hasEnded;
 
-    ArrivingImage(long listBytes, LongSupplier nanoClock) {
-        this.listBytes = listBytes;
+    ArrivingImage(long manifestBytes, LongSupplier nanoClock) {
+        this.manifestBytes = manifestBytes;
         this.nanoClock = nanoClock;
-        progressed();
+        onProgress();
     }
 
     @Override
-    public synchronized void progressed() {
+    public synchronized void onProgress() {
         stallDeadlineNanos = nanoClock.getAsLong() + STALL_TIMEOUT.toNanos();
     }
 
     @Override
-    public synchronized void readable(VerifiedFile source, long bytes) {
+    public synchronized void onReadable(VerifiedFile source, long bytes) {
         file = source;
         readableBytes = Math.max(readableBytes, bytes);
-        progressed();
+        onProgress();
         notifyAll();
     }
 
     @Override
-    public void complete(VerifiedFile source, boolean digestChecked) {
-        readable(source, source.sizeBytes());
+    public void onComplete(VerifiedFile source, boolean digestChecked) {
+        onReadable(source, source.sizeBytes());
     }
 
     /** Wakes the readers, because the transfer has ended or cannot be read. */
@@ -68,31 +68,31 @@ final class ArrivingImage implements ContentSink {
 
     /** Whether the transfer is running, but its list of files has not arrived yet. */
     synchronized boolean isStarting() {
-        return readableBytes < listBytes && isRunning();
+        return readableBytes < manifestBytes && isMakingProgress();
     }
 
-    private synchronized boolean isRunning() {
+    private synchronized boolean isMakingProgress() {
         return !hasEnded && nanoClock.getAsLong() - stallDeadlineNanos < 0;
     }
 
-    /** Opens a blob of this image at a position; see {@link MemberImages#arriving}. */
-    Optional<InputStream> open(String digest, long position, boolean mayWait) {
+    /** Opens a blob of this image at a position; see {@link MemberImages#openArrivingBlob}. */
+    Optional<InputStream> openBlob(String digest, long position, boolean mayWait) {
         VerifiedFile source;
         long available;
         synchronized (this) {
             source = hasEnded ? null : file;
             available = readableBytes;
         }
-        if (source == null || available < listBytes) {
+        if (source == null || available < manifestBytes) {
             return Optional.empty();
         }
         try {
-            for (ManifestReader entries = new ManifestReader(source::read, 0, listBytes, 0); entries.hasNext(); ) {
+            for (ManifestReader entries = new ManifestReader(source::read, 0, manifestBytes, 0); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                long start = listBytes + entries.contentAt();
+                long start = manifestBytes + entries.contentOffset();
                 long end = start + entry.sizeBytes();
                 if (StoredImages.digestOf(entry).map(Sha256.PREFIX::concat).equals(Optional.of(digest))) {
-                    return end <= available || (mayWait && isRunning())
+                    return end <= available || (mayWait && isMakingProgress())
                             ? Optional.of(new Reader(source, start + position, end))
                             : Optional.empty();
                 }
@@ -104,9 +104,9 @@ final class ArrivingImage implements ContentSink {
     }
 
     /** Returns the length of the readable prefix, once it exceeds the position. */
-    private synchronized long awaitBeyond(long position) throws IOException, InterruptedException {
+    private synchronized long awaitReadableBeyond(long position) throws IOException, InterruptedException {
         while (readableBytes <= position) {
-            if (!isRunning()) {
+            if (!isMakingProgress()) {
                 throw new IOException("the download of the image has stopped");
             }
             TimeUnit.NANOSECONDS.timedWait(this, stallDeadlineNanos - nanoClock.getAsLong());
@@ -131,7 +131,7 @@ final class ArrivingImage implements ContentSink {
                 return -1;
             }
             try {
-                int count = (int) Math.min(length, Math.min(end, awaitBeyond(position)) - position);
+                int count = (int) Math.min(length, Math.min(end, awaitReadableBeyond(position)) - position);
                 source.readUnverified(
                         position,
                         count,

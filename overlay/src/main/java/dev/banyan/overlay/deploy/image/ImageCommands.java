@@ -6,7 +6,7 @@ import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.common.DeploySource;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.MemberSurveys;
 import dev.banyan.overlay.deploy.common.PatchBases;
 import dev.banyan.overlay.deploy.common.SavingsSurvey;
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int CAUSES_MAX = 5;
+    private static final int LISTED_REFUSALS_MAX = 5;
 
     /** The number of surveys after which a command stops waiting for records to be replicated. */
     private static final int SURVEYS_MAX = 50;
@@ -93,21 +93,21 @@ public final class ImageCommands {
             List<PushedImage> previous,
             List<PushedImage> repeated) {}
 
-    private record Series(String repository, String selector) {}
+    private record RepositoryAndSelector(String repository, String selector) {}
 
     private final DeployContext context;
     private final ImageSurveys surveys;
     private final SavingsSurvey savings;
     private final PatchBases bases;
-    private final Function<PushedImage, ServedImage> copies;
+    private final Function<PushedImage, ServedImage> copyFinder;
 
     public ImageCommands(
             DeployContext context,
             ImageSurveys surveys,
             SavingsSurvey savings,
             PatchBases bases,
-            Function<PushedImage, ServedImage> copies) {
-        this.copies = copies;
+            Function<PushedImage, ServedImage> copyFinder) {
+        this.copyFinder = copyFinder;
         this.bases = bases;
         this.context = context;
         this.surveys = surveys;
@@ -121,7 +121,7 @@ public final class ImageCommands {
 
     /** This node's copy of an image of the catalog. The node stores the images that it has pushed or is a target of. */
     public ServedImage copyOf(PushedImage image) {
-        return copies.apply(image);
+        return copyFinder.apply(image);
     }
 
     /** Stores the layouts as versions on this node, and records their tags. The members download them afterwards. */
@@ -159,7 +159,7 @@ public final class ImageCommands {
         if (selectors.size() > 1) {
             throw new OverlayException(
                     "nothing was pushed, because the repositories were last pushed to different members ("
-                            + selectors.stream().map(Selectors::text).collect(Collectors.joining("; "))
+                            + selectors.stream().map(Selectors::displayText).collect(Collectors.joining("; "))
                             + "); select them with --where or --all-members");
         }
         String selector = selectors.isEmpty() ? limit : selectors.get(0);
@@ -170,7 +170,7 @@ public final class ImageCommands {
                     .filter(last -> !Selectors.implies(selector, last.selector()))
                     .ifPresent(last -> {
                         throw new OverlayException("nothing was pushed, because " + last.name() + " was last pushed to "
-                                + last.selector() + ", and another tag to " + Selectors.text(selector)
+                                + last.selector() + ", and another tag to " + Selectors.displayText(selector)
                                 + "; select the members with --where or --all-members");
                     });
         }
@@ -182,7 +182,7 @@ public final class ImageCommands {
         List<CompletableFuture<?>> downloads = new ArrayList<>();
         sources.forEach(source -> {
             List<PushedImage> earlier = catalog().of(source.repository());
-            String name = context.imageName(source.repository());
+            String name = context.storedImageName(source.repository());
             Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
                     .findFirst()
                     .filter(base -> !base.digest().equals(source.digest()))
@@ -195,9 +195,9 @@ public final class ImageCommands {
         List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
         // Silent members count as targets, because one frozen relay temporarily silences all members behind it.
         boolean hasTarget = replies.values().stream()
-                .anyMatch(reply -> follows(reply) || reply.state().kind() == ImageState.Kind.SILENT);
+                .anyMatch(reply -> acceptsPushes(reply) || reply.state().kind() == ImageState.Kind.SILENT);
         if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
-            throw new OverlayException("nothing was pushed, because members refuse it: " + refusals(replies)
+            throw new OverlayException("nothing was pushed, because members refuse it: " + describeRefusals(replies)
                     + ". To leave them out, use --where or --max-failures");
         }
         if (!hasTarget) {
@@ -209,13 +209,13 @@ public final class ImageCommands {
         }
     }
 
-    private static String refusals(SortedMap<String, ImageSurveys.Reply> replies) {
+    private static String describeRefusals(SortedMap<String, ImageSurveys.Reply> replies) {
         return replies.values().stream()
                 .map(ImageSurveys.Reply::state)
                 .filter(state -> state.kind() == ImageState.Kind.REFUSED)
                 .distinct()
-                .limit(CAUSES_MAX)
-                .map(state -> Commands.listed(
+                .limit(LISTED_REFUSALS_MAX)
+                .map(state -> Commands.abbreviatedList(
                                 members(replies, reply -> reply.state().equals(state))) + " (" + state.detail() + ")")
                 .collect(Collectors.joining(", "));
     }
@@ -226,7 +226,7 @@ public final class ImageCommands {
         PushedImage.Push push = new PushedImage.Push(
                 RANDOM.nextLong(),
                 CertificateNames.normalized(context.self()),
-                catalog.nextMillis(System.currentTimeMillis()),
+                catalog.nextPushMillis(System.currentTimeMillis()),
                 selector);
         List<PushedImage> added = sources.stream()
                 .map(source -> new PushedImage(
@@ -239,10 +239,11 @@ public final class ImageCommands {
                                 || options.retention().pins().test(source.tag())
                                 || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep()
-                                .orElseGet(() -> catalog.keep(AuxiliaryImages.ownerOf(source.repository()), selector))))
+                                .orElseGet(() ->
+                                        catalog.keep(AuxiliaryImages.mainRepositoryOf(source.repository()), selector))))
                 .toList();
         List<PushedImage> repeated = catalog.repeatedBy(added);
-        List<PushedImage> expired = withAuxiliary(
+        List<PushedImage> expired = withExpiredAuxiliary(
                 catalog.expiredBy(added, context.neededImages().keySet(), options.retention()),
                 added,
                 sources,
@@ -258,7 +259,7 @@ public final class ImageCommands {
     }
 
     /** Returns {@code removed} plus the auxiliary images that expire with the change, limited to the selectors of the changed images. Blocking. */
-    private List<PushedImage> withAuxiliary(
+    private List<PushedImage> withExpiredAuxiliary(
             List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
@@ -276,10 +277,11 @@ public final class ImageCommands {
                         .map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
                 image -> added.contains(image) || needed.contains(Application.Image.of(image)));
         Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
-                .map(image -> new Series(AuxiliaryImages.ownerOf(image.repository()), image.selector()))
+                .map(image -> new RepositoryAndSelector(
+                        AuxiliaryImages.mainRepositoryOf(image.repository()), image.selector()))
                 .distinct()
                 .flatMap(one -> expiry
-                        .after(
+                        .alsoExpiring(
                                 next.withAuxiliary(one.repository()),
                                 gone.withAuxiliary(one.repository()),
                                 one.selector(),
@@ -292,10 +294,11 @@ public final class ImageCommands {
     private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
         options.precondition().run();
         for (Source image : sources) {
-            String name = context.imageName(image.repository());
+            String name = context.storedImageName(image.repository());
             try {
                 Content earlier = stored.get(image);
-                if (earlier == null || !context.versionsOf(name).orElseThrow().holds(DeployedName.idOf(earlier))) {
+                if (earlier == null
+                        || !context.versionsOf(name).orElseThrow().hasUnmodifiedCopy(DeployedVersions.idOf(earlier))) {
                     stored.put(image, store(image, name));
                 }
             } catch (IOException e) {
@@ -313,7 +316,7 @@ public final class ImageCommands {
                 List.of(),
                 context.host().temporaryFile(name))) {
             return source.store(
-                    context.storage().directories().linkingFrom(image.layout()),
+                    context.storage().directories().withBlobsLinkedFrom(image.layout()),
                     context.directory().orElseThrow(),
                     name,
                     context.host().self());
@@ -331,29 +334,29 @@ public final class ImageCommands {
      */
     public CompletableFuture<List<PushedImage>> remove(
             String repository, String reference, String limit, boolean isExact, Runnable precondition) {
-        Supplier<List<PushedImage>> named = () -> within(limit, catalog().named(repository, reference));
+        Supplier<List<PushedImage>> named = () -> withinLimit(limit, catalog().named(repository, reference));
         return awaitOwnRecords("")
                 .thenCompose(replies -> requireAuthorised(named.get(), replies))
                 .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
                     precondition.run();
-                    indexOf(reference, within(limit, catalog().withAuxiliary(repository)))
+                    findImageContaining(reference, withinLimit(limit, catalog().withAuxiliary(repository)))
                             .ifPresent(index -> {
                                 throw new OverlayException("nothing was removed, because " + reference + " is part of "
                                         + index.digest() + "; remove that image first");
                             });
                     return recordRemoval(named.get(), reference, isExact);
                 }))
-                .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
+                .thenCompose(images -> awaitRemovalConfirmed().thenApply(confirmed -> images));
     }
 
-    private static List<PushedImage> within(String limit, List<PushedImage> images) {
+    private static List<PushedImage> withinLimit(String limit, List<PushedImage> images) {
         return images.stream()
                 .filter(image -> Selectors.implies(image.selector(), limit))
                 .toList();
     }
 
     /** Finds an image that contains this digest as a part, and so would still serve it after a removal. Only this node's copies are searched. Blocking. */
-    public Optional<PushedImage> indexOf(String digest, List<PushedImage> images) {
+    public Optional<PushedImage> findImageContaining(String digest, List<PushedImage> images) {
         return images.stream()
                 .filter(image -> !image.digest().equals(digest)
                         && copyOf(image).blob(digest).isPresent())
@@ -367,13 +370,14 @@ public final class ImageCommands {
                         || image.digest().equals(reference)
                         || (image.tag().equals(reference) && !catalog.isReplaced(image)))
                 .toList();
-        requireUnneeded(gone);
+        requireNotNeeded(gone);
         List<PushedImage> keptByDigest = named.stream()
                 .filter(image ->
                         !gone.contains(image) || (isExact && image.tag().equals(reference)))
                 .toList();
-        List<PushedImage> removed =
-                isExact ? gone : withAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
+        List<PushedImage> removed = isExact
+                ? gone
+                : withExpiredAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
         List<PushedImage> ended = Stream.concat(removed.stream(), keptByDigest.stream())
                 .distinct()
                 .toList();
@@ -381,14 +385,14 @@ public final class ImageCommands {
         context.records()
                 .writeImages(
                         context.group(),
-                        catalog.untagged(keptByDigest, ended, self, RANDOM::nextLong),
+                        catalog.untaggedEntries(keptByDigest, ended, self, RANDOM::nextLong),
                         ended,
                         /* isPush= */ false);
         return removed;
     }
 
     /** Fails if a deployment needs an image, unless the image remains under another tag for the same members. */
-    private void requireUnneeded(List<PushedImage> images) {
+    private void requireNotNeeded(List<PushedImage> images) {
         Map<Application.Image, DeploymentKey> needed = context.neededImages();
         for (PushedImage image : images) {
             Application.Image digest = Application.Image.of(image);
@@ -403,13 +407,13 @@ public final class ImageCommands {
         }
     }
 
-    private CompletableFuture<Void> removalConfirmed() {
-        long written = context.imageRevision(context.self());
+    private CompletableFuture<Void> awaitRemovalConfirmed() {
+        long written = context.imageRecordRevision(context.self());
         String failure = "the removal is recorded, but has not yet reached ";
         Predicate<ImageSurveys.Reply> isPending = reply ->
-                reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
+                reply.state().kind() == ImageState.Kind.SILENT || (acceptsPushes(reply) && reply.revision() < written);
         return surveyUntilNonePending("", isPending, failure, 1).thenAccept(replies -> {
-            if (replies.values().stream().noneMatch(ImageCommands::follows)) {
+            if (replies.values().stream().noneMatch(ImageCommands::acceptsPushes)) {
                 throw new OverlayException(failure + "any member with a mirror; check 'banyan member list'");
             }
         });
@@ -427,11 +431,11 @@ public final class ImageCommands {
                 .distinct()
                 .toList()) {
             checked = checked.thenCompose(earlier -> surveys.ask(probe)).thenApply(replies -> {
-                List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::follows));
-                ignoring.removeAll(members(own, ImageCommands::follows));
+                List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::acceptsPushes));
+                ignoring.removeAll(members(own, ImageCommands::acceptsPushes));
                 if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
                     throw new OverlayException("nothing was removed, because banyan.deploy.from does not name "
-                            + context.self() + " on " + Commands.listed(ignoring)
+                            + context.self() + " on " + Commands.abbreviatedList(ignoring)
                             + "; run the command on a node that they follow");
                 }
                 return images;
@@ -445,8 +449,8 @@ public final class ImageCommands {
      *
      * @return the members that run Banyan 0.3.0, which serve the previous image until they have the new one
      */
-    public CompletableFuture<List<String>> announce() {
-        return surveys.announce();
+    public CompletableFuture<List<String>> awaitPushesKnown() {
+        return surveys.awaitPushesKnown();
     }
 
     /** Asks the targets of a push for their states. With {@code byDigest}, a tag that a later push has moved does not count as a failure. */
@@ -466,9 +470,9 @@ public final class ImageCommands {
     public CompletionStage<Savings> savings(List<PushedImage> images, List<String> members) {
         return savings.ask(
                 images.stream()
-                        .filter(image -> !isRetagged(image))
+                        .filter(image -> !wasDeliveredBefore(image))
                         .map(image -> ReceivedDirectories.supplyName(
-                                context.imageName(image.repository()),
+                                context.storedImageName(image.repository()),
                                 image.content().version()))
                         .distinct()
                         .toList(),
@@ -476,7 +480,7 @@ public final class ImageCommands {
     }
 
     /** Whether an earlier push has delivered the same content to the same targets. Their reported savings are then those of that push. */
-    private boolean isRetagged(PushedImage image) {
+    private boolean wasDeliveredBefore(PushedImage image) {
         return catalog().all().stream()
                 .anyMatch(other -> other.push().millis() < image.push().millis()
                         && other.repository().equals(image.repository())
@@ -488,7 +492,7 @@ public final class ImageCommands {
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitOwnRecords(String selector) {
         return surveyUntilNonePending(
                 selector,
-                reply -> reply.revision() > context.imageRevision(context.self()),
+                reply -> reply.revision() > context.imageRecordRevision(context.self()),
                 "nothing was changed; try again when this node has received its earlier pushes from ",
                 1);
     }
@@ -502,7 +506,7 @@ public final class ImageCommands {
                         return CompletableFuture.completedFuture(replies);
                     }
                     if (round == SURVEYS_MAX) {
-                        throw new OverlayException(failure + Commands.listed(pending));
+                        throw new OverlayException(failure + Commands.abbreviatedList(pending));
                     }
                     return context.thread()
                             .call(MemberSurveys.interval(context.host()), () -> round + 1)
@@ -510,14 +514,14 @@ public final class ImageCommands {
                 });
     }
 
-    private static boolean follows(ImageSurveys.Reply reply) {
+    private static boolean acceptsPushes(ImageSurveys.Reply reply) {
         return reply.state().kind() == ImageState.Kind.READY;
     }
 
     private static List<String> members(
-            SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> which) {
+            SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> condition) {
         return replies.entrySet().stream()
-                .filter(one -> which.test(one.getValue()))
+                .filter(one -> condition.test(one.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.deploy.image;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.DownloadLog;
 import dev.banyan.overlay.deploy.common.RootRequests;
 import dev.banyan.overlay.deploy.core.Content;
@@ -46,7 +46,8 @@ final class ImageFollower {
      * @param inspected the wanted images that have been looked for on disk
      * @param held the intact copies on disk
      */
-    private record Published(Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
+    private record PublishedState(
+            Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
 
     private final DeployContext context;
     private final RootRequests root;
@@ -61,7 +62,7 @@ final class ImageFollower {
 
     private final DownloadLog downloadLog = new DownloadLog();
     private final Set<Content> verifying = ConcurrentHashMap.newKeySet();
-    private final Set<Content> unrecordedDamage = ConcurrentHashMap.newKeySet();
+    private final Set<Content> toVerifyAgain = ConcurrentHashMap.newKeySet();
 
     private final WarningBackoff storeWarnings = new WarningBackoff();
 
@@ -70,14 +71,14 @@ final class ImageFollower {
 
     private final Map<Content, ArrivingImage> arriving = new ConcurrentHashMap<>();
 
-    private volatile Published published = new Published(Set.of(), Map.of(), Optional.empty());
-    private List<PushedImage> known = List.of();
-    private List<PushedImage> wanted = List.of();
+    private volatile PublishedState published = new PublishedState(Set.of(), Map.of(), Optional.empty());
+    private List<PushedImage> knownImages = List.of();
+    private List<PushedImage> wantedImages = List.of();
 
     private Optional<Content> layersRequestedFor = Optional.empty();
 
     /** Set if this member cannot store images. It then reports no demand, so that the root does not wait for it. */
-    private volatile boolean isRefusing;
+    private volatile boolean cannotReceive;
 
     /** @param queueChanged runs when another repository may have got a turn in the queue, or its layers must be identified */
     ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
@@ -89,21 +90,21 @@ final class ImageFollower {
     }
 
     /**
-     * Sets the images of the repository and, if they have changed, calls {@link #refresh}. Both lists have the newest image first.
+     * Sets the images of the repository and, if they have changed, calls {@link #reconcileWithDisk}. Both lists have the newest image first.
      *
      * @param all the images to keep if this node has them
      * @param selected the images that this node must also download if it lacks them
      */
     void update(List<PushedImage> all, List<PushedImage> selected) {
-        if (all.equals(known) && selected.equals(wanted)) {
+        if (all.equals(knownImages) && selected.equals(wantedImages)) {
             return;
         }
         for (PushedImage image : selected) {
             // A repeated push verifies and repairs the copy. An entry that results from removing a tag keeps the time
             // of its original push, and so does not count as a new push.
-            if (!known.isEmpty()
+            if (!knownImages.isEmpty()
                     && !published.inspected().contains(image)
-                    && wanted.stream()
+                    && wantedImages.stream()
                             .noneMatch(earlier ->
                                     earlier.push().millis() == image.push().millis()
                                             && earlier.content().equals(image.content()))) {
@@ -111,70 +112,70 @@ final class ImageFollower {
                 if (!image.push().author().equalsIgnoreCase(context.self())) {
                     verify(image.content());
                 }
-                downloads.retry(context.nowNanos(), image.content()::equals);
+                downloads.resetAttempts(context.nowNanos(), image.content()::equals);
             }
         }
-        known = all;
-        wanted = selected;
-        refresh();
+        knownImages = all;
+        wantedImages = selected;
+        reconcileWithDisk();
     }
 
     /** Finds the stored copies, pins those of known images so that the others are pruned, and requests the wanted images that are missing. */
-    void refresh() {
+    void reconcileWithDisk() {
         Map<Content, StoredVersion> held = published.held();
         Optional<String> failure = Optional.empty();
 
         try {
             ImageVersions versions =
                     new ImageVersions(context, context.directory().orElseThrow(), name);
-            for (Content damage : List.copyOf(unrecordedDamage)) {
-                versions.verify(damage);
-                unrecordedDamage.remove(damage);
+            for (Content unverified : List.copyOf(toVerifyAgain)) {
+                versions.verify(unverified);
+                toVerifyAgain.remove(unverified);
             }
             List<Content> contents = new ArrayList<>();
-            Stream.concat(wanted.stream(), known.stream()).forEach(image -> contents.add(image.content()));
-            held = versions.find(contents);
+            Stream.concat(wantedImages.stream(), knownImages.stream()).forEach(image -> contents.add(image.content()));
+            held = versions.findIntact(contents);
             List<Content> damaged = new ArrayList<>(versions.pinned(contents));
             damaged.retainAll(contents);
             damaged.removeAll(held.keySet());
-            if (held.isEmpty() && wanted.isEmpty()) {
+            if (held.isEmpty() && wantedImages.isEmpty()) {
                 versions.delete();
             }
             versions.retain(held, damaged);
-            shareBlobs(held);
+            hardLinkNewBlobs(held);
         } catch (IOException e) {
             failure = Optional.of("cannot store " + name + ": " + e);
-            if (storeWarnings.takeDue(context.nowNanos())) {
+            if (storeWarnings.shouldLog(context.nowNanos())) {
                 LOG.warn("{}", failure.get());
             }
         }
         Set<Content> present = held.keySet();
-        List<Content> lacking = wanted.stream()
+        List<Content> lacking = wantedImages.stream()
                 .map(PushedImage::content)
                 .filter(content -> !present.contains(content))
                 .toList();
         Optional<String> obstacle =
-                lacking.isEmpty() ? Optional.empty() : context.directory().flatMap(Links.system()::obstacle);
-        isRefusing = obstacle.isPresent();
+                lacking.isEmpty() ? Optional.empty() : context.directory().flatMap(FileLinks.system()::whyUnsupported);
+        cannotReceive = obstacle.isPresent();
         synchronized (downloads) {
-            downloads.want(
+            downloads.setWanted(
                     context.nowNanos(), obstacle.isPresent() ? List.of() : lacking, content -> SupplyPlan.Need.LACKING);
-            published = new Published(Set.copyOf(wanted), held, obstacle.isPresent() ? obstacle : failure);
+            published = new PublishedState(Set.copyOf(wantedImages), held, obstacle.isPresent() ? obstacle : failure);
         }
-        request();
+        requestNextImage();
     }
 
-    private void shareBlobs(Map<Content, StoredVersion> held) {
+    private void hardLinkNewBlobs(Map<Content, StoredVersion> held) {
         held.forEach((content, version) -> {
             if (!published.held().containsKey(content)) {
-                ImageVersions.shareBlobs(
+                ImageVersions.hardLinkDuplicateBlobs(
                         version, context.storage().directories().budget().index());
             }
         });
     }
 
     /** Requests the next image that is due, if this repository has a turn in the queue. */
-    void request() {
+    void requestNextImage() {
         Optional<Content> next;
         synchronized (downloads) {
             if (downloads.lacking().isEmpty()) {
@@ -185,8 +186,8 @@ final class ImageFollower {
                     ? downloads.requestNext(context.nowNanos())
                     : Optional.empty();
         }
-        next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
-        context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_NANOS), this::request);
+        next.ifPresent(content -> root.requestContent(DeployMessages.Want.ofImage(name, content)));
+        context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_INTERVAL_NANOS), this::requestNextImage);
     }
 
     private boolean takeTurn() {
@@ -196,7 +197,7 @@ final class ImageFollower {
         }
         synchronized (queue) {
             List<String> before = queue.head();
-            boolean hasTurn = queue.take(context.nowNanos(), name);
+            boolean hasTurn = queue.requestTurn(context.nowNanos(), name);
             if (!hasTurn && !queue.head().equals(before)) {
                 queueChanged.run();
             }
@@ -205,17 +206,17 @@ final class ImageFollower {
     }
 
     /** Looks up the layers of the current download once, and passes them to the queue. They stay unknown if no member delivers the manifest. */
-    void identify(Function<String, CompletionStage<Set<String>>> layers) {
-        Optional<Content> current = downloads.current();
+    void lookUpLayers(Function<String, CompletionStage<Set<String>>> layers) {
+        Optional<Content> current = downloads.currentVersion();
         if (current.isEmpty() || current.equals(layersRequestedFor)) {
             return;
         }
         layersRequestedFor = current;
-        wanted.stream()
+        wantedImages.stream()
                 .filter(image -> image.content().equals(current.get()))
                 .limit(1)
                 .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
-                    queue.identify(context.nowNanos(), name, digests);
+                    queue.setLayers(context.nowNanos(), name, digests);
                     queueChanged.run();
                 }));
     }
@@ -236,7 +237,8 @@ final class ImageFollower {
     /** Whether the member has all files of a version. If it has lost some, it downloads the version again. Blocking; any thread. */
     boolean isComplete(Content content) {
         StoredVersion version = published.held().get(content);
-        if (version != null && Integrity.missing(version, FileOpener.SYSTEM).isPresent()) {
+        if (version != null
+                && Integrity.findMissingFile(version, FileOpener.SYSTEM).isPresent()) {
             verify(content);
             return false;
         }
@@ -251,18 +253,18 @@ final class ImageFollower {
                 try {
                     new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
                 } catch (IOException e) {
-                    unrecordedDamage.add(content);
+                    toVerifyAgain.add(content);
                 } finally {
-                    context.thread().execute(() -> verified(content));
+                    context.thread().execute(() -> verificationEnded(content));
                 }
             });
         }
     }
 
-    private void verified(Content content) {
+    private void verificationEnded(Content content) {
         try {
-            if (!known.isEmpty() || !wanted.isEmpty()) {
-                refresh();
+            if (!knownImages.isEmpty() || !wantedImages.isEmpty()) {
+                reconcileWithDisk();
             }
         } finally {
             verifying.remove(content);
@@ -279,15 +281,17 @@ final class ImageFollower {
         synchronized (downloads) {
             ArrivingImage stream = arriving.get(image.content());
             return !published.inspected().contains(image)
-                    || (stream != null ? stream.hasEnded() : downloads.isImminent(image.content()) && !isHeldBack());
+                    || (stream != null
+                            ? stream.hasEnded()
+                            : downloads.isImminent(image.content()) && !isPostponedOrQueued());
         }
     }
 
-    private boolean isHeldBack() {
+    private boolean isPostponedOrQueued() {
         return postponements.get() > 0 || (needsTurn() && !queue.hasTurn(name));
     }
 
-    /** Starts no download until the returned action is run; see {@link MemberImages#postpone}. Any thread. */
+    /** Starts no download until the returned action is run; see {@link MemberImages#postponeDownloads}. Any thread. */
     Runnable postpone() {
         // With the lock, a concurrent transfer is either refused or already among the arriving ones.
         synchronized (downloads) {
@@ -327,14 +331,15 @@ final class ImageFollower {
 
     /** Returns this member's need for a version; empty if the member has not yet looked for it. Any thread. */
     Optional<SupplyPlan.Demand> demand(Content content) {
-        if (isRefusing) {
+        if (cannotReceive) {
             return Optional.of(SupplyPlan.Demand.NONE);
         }
         synchronized (downloads) {
             return downloads
                     .demand(context.nowNanos(), content)
-                    .map(demand ->
-                            demand.need() == SupplyPlan.Need.LACKING && isHeldBack() ? SupplyPlan.Demand.NONE : demand)
+                    .map(demand -> demand.need() == SupplyPlan.Need.LACKING && isPostponedOrQueued()
+                            ? SupplyPlan.Demand.NONE
+                            : demand)
                     .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
         }
     }
@@ -343,34 +348,35 @@ final class ImageFollower {
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         synchronized (downloads) {
             return downloads
-                    .accept(content -> postponements.get() == 0 && DeployedName.announces(header, name, content))
-                    .map(content -> arrival(content, header));
+                    .acceptTransfer(content ->
+                            postponements.get() == 0 && DeployedVersions.isSupplyHeaderFor(header, name, content))
+                    .map(content -> startArrival(content, header));
         }
     }
 
-    private VersionSupply.Arrival arrival(Content content, TransferHeader header) {
+    private VersionSupply.Arrival startArrival(Content content, TransferHeader header) {
         String holder = header.source().name();
         ArrivingImage stream =
                 new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes(), context::nowNanos);
         arriving.put(content, stream);
-        queue.receiving(name);
+        queue.downloadStarted(name);
         return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
             stream.end();
-            downloadLog.ended(context.nowNanos(), "an image of " + name, failure);
+            downloadLog.downloadEnded(context.nowNanos(), "an image of " + name, failure);
             context.thread().execute(() -> {
-                received(content, holder, failure);
+                transferEnded(content, holder, failure);
                 arriving.remove(content, stream);
             });
         });
     }
 
-    private void received(Content content, String holder, Optional<String> failure) {
+    private void transferEnded(Content content, String holder, Optional<String> failure) {
         // The repository has been removed, and another follower owns it if it has been pushed again.
-        if (known.isEmpty() && wanted.isEmpty()) {
+        if (knownImages.isEmpty() && wantedImages.isEmpty()) {
             return;
         }
         leaveQueue();
-        downloads.received(context.nowNanos(), content, holder, failure);
-        refresh();
+        downloads.transferEnded(context.nowNanos(), content, holder, failure);
+        reconcileWithDisk();
     }
 }

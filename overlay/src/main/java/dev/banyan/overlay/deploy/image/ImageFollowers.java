@@ -39,14 +39,14 @@ public final class ImageFollowers implements MemberImages {
 
     private final DeployContext context;
     private final RootRequests root;
-    private final TagChecks checks;
+    private final TagChecks tagChecks;
 
     /** By {@link StoredImages#name}. */
     private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
 
     private final DownloadQueue queue = new DownloadQueue();
-    private final Runnable listener = this::changed;
-    private final Reservations.Source reservation = (directory, name) -> StoredImages.isName(name);
+    private final Runnable recordsListener = this::scheduleUpdate;
+    private final Reservations.Source reservation = (directory, name) -> StoredImages.isRepositoryName(name);
     private volatile boolean isStarted;
     private volatile Function<String, CompletionStage<Set<String>>> layerFinder = image -> new CompletableFuture<>();
 
@@ -54,10 +54,10 @@ public final class ImageFollowers implements MemberImages {
     private volatile int mirrorPort;
 
     /** Until the stored records have been restored, a tag could resolve to an earlier image. */
-    private volatile boolean hasRecords;
+    private volatile boolean areRecordsRestored;
 
-    public ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
-        this.checks = checks;
+    public ImageFollowers(DeployContext context, RootRequests root, TagChecks tagChecks) {
+        this.tagChecks = tagChecks;
         this.context = context;
         this.root = root;
     }
@@ -71,22 +71,22 @@ public final class ImageFollowers implements MemberImages {
         isStarted = true;
         watchRecords();
         context.storage().directories().reservations().add(reservation);
-        context.records().images().listen(listener);
+        context.records().images().listen(recordsListener);
         context.records().restored().thenRun(() -> {
-            hasRecords = true;
-            changed();
+            areRecordsRestored = true;
+            scheduleUpdate();
         });
     }
 
     public void stop() {
         context.storage().directories().reservations().remove(reservation);
-        context.records().images().unlisten(listener);
+        context.records().images().unlisten(recordsListener);
     }
 
     /** Call this after a change of the image records or of this member's labels. */
-    public void changed() {
-        if (hasRecords) {
-            context.thread().coalesce(listener, Duration.ZERO, this::update);
+    public void scheduleUpdate() {
+        if (areRecordsRestored) {
+            context.thread().coalesce(recordsListener, Duration.ZERO, this::update);
         }
     }
 
@@ -99,7 +99,7 @@ public final class ImageFollowers implements MemberImages {
                 .forEach((name, repository) -> followers
                         .computeIfAbsent(
                                 name, absent -> new ImageFollower(context, root, name, queue, this::queueChanged))
-                        .update(view.trusted().of(repository), selected(repository)));
+                        .update(view.trusted().of(repository), imagesToServe(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {
                 followers.remove(name);
@@ -114,13 +114,13 @@ public final class ImageFollowers implements MemberImages {
     private void refresh() {
         watchRecords();
         update();
-        followers.values().forEach(ImageFollower::refresh);
+        followers.values().forEach(ImageFollower::reconcileWithDisk);
         Path directory = context.directory().orElseThrow();
         try {
             // Delete the versions that remain if the node stopped after a repository's removal but before deleting its
             // files.
             for (String name : VersionLayout.names(directory)) {
-                if (StoredImages.isName(name) && !followers.containsKey(name)) {
+                if (StoredImages.isRepositoryName(name) && !followers.containsKey(name)) {
                     new ImageVersions(context, directory, name).delete();
                 }
             }
@@ -131,7 +131,7 @@ public final class ImageFollowers implements MemberImages {
 
     private void watchRecords() {
         if (followsAnyAuthor()) {
-            checks.watch();
+            tagChecks.recheckWhileStale();
         }
     }
 
@@ -140,9 +140,9 @@ public final class ImageFollowers implements MemberImages {
             List<String> head = queue.head();
             for (String name : head) {
                 Optional.ofNullable(followers.get(name)).ifPresent(follower -> {
-                    follower.request();
+                    follower.requestNextImage();
                     if (head.size() > 1) {
-                        follower.identify(layerFinder);
+                        follower.lookUpLayers(layerFinder);
                     }
                 });
             }
@@ -158,18 +158,18 @@ public final class ImageFollowers implements MemberImages {
     }
 
     /** The images of a repository that this member is to serve, the newest first. */
-    List<PushedImage> selected(String repository) {
-        return selected(context.images().followed().of(repository));
+    List<PushedImage> imagesToServe(String repository) {
+        return imagesToServe(context.images().followed().of(repository));
     }
 
-    /** As {@link #selected(String)}, with the auxiliary images of the repository. */
-    List<PushedImage> selectedWithAuxiliary(String repository) {
-        return selected(context.images().followed().withAuxiliary(repository));
+    /** As {@link #imagesToServe(String)}, with the auxiliary images of the repository. */
+    List<PushedImage> imagesToServeWithAuxiliary(String repository) {
+        return imagesToServe(context.images().followed().withAuxiliary(repository));
     }
 
     @Override
-    public List<ServedImage> served(String repository) {
-        return selectedWithAuxiliary(repository).stream().map(this::copyOf).toList();
+    public List<ServedImage> servedImages(String repository) {
+        return imagesToServeWithAuxiliary(repository).stream().map(this::copyOf).toList();
     }
 
     @Override
@@ -177,53 +177,54 @@ public final class ImageFollowers implements MemberImages {
         if (!followsAnyAuthor()) {
             return Optional.empty();
         }
-        return hasRecords ? checks.awaitCurrent() : Optional.of("this member is replacing damaged records");
+        return areRecordsRestored ? tagChecks.awaitCurrent() : Optional.of("this member is replacing damaged records");
     }
 
     @Override
-    public Optional<InputStream> arriving(String digest, long position, boolean mayWait) {
+    public Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait) {
         return followers.values().stream()
                 .flatMap(follower -> follower.arriving().stream())
-                .flatMap(image -> image.open(digest, position, mayWait).stream())
+                .flatMap(image -> image.openBlob(digest, position, mayWait).stream())
                 .findFirst();
     }
 
     @Override
     public boolean isExpected(String repository, String imageDigest) {
-        return selectedWithAuxiliary(repository).stream()
+        return imagesToServeWithAuxiliary(repository).stream()
                 .filter(image -> image.digest().equals(imageDigest))
-                .anyMatch(image ->
-                        of(image.repository()).map(one -> one.isExpected(image)).orElse(true));
+                .anyMatch(image -> followerOf(image.repository())
+                        .map(one -> one.isExpected(image))
+                        .orElse(true));
     }
 
     @Override
-    public boolean isStarting(String repository) {
-        return withAuxiliary(repository)
+    public boolean isDownloadStarting(String repository) {
+        return followersWithAuxiliary(repository)
                 .flatMap(follower -> follower.arriving().stream())
                 .anyMatch(ArrivingImage::isStarting);
     }
 
     @Override
-    public Runnable postpone(String repository) {
+    public Runnable postponeDownloads(String repository) {
         List<Runnable> ends =
-                withAuxiliary(repository).map(ImageFollower::postpone).toList();
+                followersWithAuxiliary(repository).map(ImageFollower::postpone).toList();
         return () -> ends.forEach(Runnable::run);
     }
 
-    private Stream<ImageFollower> withAuxiliary(String repository) {
-        return selectedWithAuxiliary(repository).stream()
-                .flatMap(image -> of(image.repository()).stream())
+    private Stream<ImageFollower> followersWithAuxiliary(String repository) {
+        return imagesToServeWithAuxiliary(repository).stream()
+                .flatMap(image -> followerOf(image.repository()).stream())
                 .distinct();
     }
 
     @Override
-    public void findLayersWith(Function<String, CompletionStage<Set<String>>> finder) {
+    public void setLayerFinder(Function<String, CompletionStage<Set<String>>> finder) {
         layerFinder = finder;
     }
 
     /** This member's copy of an image, which it may lack. */
     public ServedImage copyOf(PushedImage image) {
-        Optional<ImageFollower> follower = of(image.repository());
+        Optional<ImageFollower> follower = followerOf(image.repository());
         return new ServedImage(
                 image.tag(),
                 image.digest(),
@@ -232,15 +233,15 @@ public final class ImageFollowers implements MemberImages {
                 () -> follower.ifPresent(one -> one.verify(image.content())));
     }
 
-    private List<PushedImage> selected(List<PushedImage> images) {
+    private List<PushedImage> imagesToServe(List<PushedImage> images) {
         Map<String, String> labels = context.host().labels();
         return images.stream()
                 .filter(image -> canServe() && DeployContext.matches(image.selector(), labels))
                 .toList();
     }
 
-    Optional<ImageFollower> of(String repository) {
-        return Optional.ofNullable(followers.get(context.imageName(repository)));
+    Optional<ImageFollower> followerOf(String repository) {
+        return Optional.ofNullable(followers.get(context.storedImageName(repository)));
     }
 
     public ImageState state(ImageSurveys.Probe probe) {
@@ -282,7 +283,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     private ImageState tagState(PushedImage image) {
-        return selected(image.repository()).stream()
+        return imagesToServe(image.repository()).stream()
                 .filter(other -> other.tag().equals(image.tag()))
                 .findFirst()
                 .filter(newest -> !newest.digest().equals(image.digest()))
@@ -294,7 +295,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     private ImageState contentState(PushedImage image) {
-        return of(image.repository())
+        return followerOf(image.repository())
                 .map(follower -> follower.state(image))
                 .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
     }
@@ -305,14 +306,14 @@ public final class ImageFollowers implements MemberImages {
         Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
         boolean mayNeed = followsAnyAuthor()
                 && (view.trusted().of(repository).stream().noneMatch(isWanted)
-                        || selected(repository).stream().anyMatch(isWanted));
-        return of(repository)
+                        || imagesToServe(repository).stream().anyMatch(isWanted));
+        return followerOf(repository)
                 .flatMap(follower -> follower.demand(want.content()))
                 .orElseGet(() ->
                         new SupplyPlan.Demand(mayNeed ? SupplyPlan.Need.UNDECIDED : SupplyPlan.Need.NONE, List.of()));
     }
 
-    public Optional<VersionSupply.Arrival> accept(TransferHeader header) {
+    public Optional<VersionSupply.Arrival> acceptTransfer(TransferHeader header) {
         return followers.values().stream()
                 .flatMap(follower -> follower.accept(header).stream())
                 .findFirst();

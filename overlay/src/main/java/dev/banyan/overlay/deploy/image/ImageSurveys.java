@@ -51,7 +51,7 @@ public final class ImageSurveys {
                     .number(probe.push())
                     .number(probe.tagCount())
                     .flag(probe.byDigest()),
-            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number(), in.flag()));
+            in -> new Probe(in.text(), LedgerCodec.readSelector(in), in.number(), in.number(), in.flag()));
     private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())
@@ -68,15 +68,15 @@ public final class ImageSurveys {
     /** How long a push waits for members that respond but lack its record. They serve no tag meanwhile. */
     private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final DeployContext context;
     private final Questions<Probe, Reply> query;
 
     public ImageSurveys(DeployContext context, QueryService queries, Function<Probe, ImageState> responder) {
         this.context = context;
-        this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
-        query.answer(probe -> new Reply(responder.apply(probe), context.imageRevision(probe.author()), false));
+        this.query = queries.reservedQuestions(QueryService.RESERVED_PREFIX + "image-report", PROBE, REPLY);
+        query.answer(probe -> new Reply(responder.apply(probe), context.imageRecordRevision(probe.author()), false));
     }
 
     /**
@@ -84,15 +84,15 @@ public final class ImageSurveys {
      *
      * @return the members that follow this node and serve an image only once it has arrived
      */
-    CompletableFuture<List<String>> announce() {
+    CompletableFuture<List<String>> awaitPushesKnown() {
         long startNanos = System.nanoTime();
-        long revision = context.imageRevision(context.self());
+        long revision = context.imageRecordRevision(context.self());
         // Also wait for an empty task, which runs after this node's own follower has found the new versions.
-        return announce(revision, startNanos)
+        return awaitPushesKnown(revision, startNanos)
                 .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
     }
 
-    private CompletableFuture<List<String>> announce(long revision, long startNanos) {
+    private CompletableFuture<List<String>> awaitPushesKnown(long revision, long startNanos) {
         return query.query(Probe.ofAcceptance(context.self(), ""), MemberSurveys.timeout(context.host()), List.of())
                 .toCompletableFuture()
                 .thenCompose(result -> {
@@ -102,7 +102,7 @@ public final class ImageSurveys {
                                     reply -> reply.needsCopy() && reply.state().kind() != ImageState.Kind.READY);
                     Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
                     boolean isKnown = replies.values().stream().allMatch(reply -> reply.revision() >= revision)
-                            && (result.answers().silent().isEmpty() || waited.compareTo(TagChecks.LEASE) > 0);
+                            && (result.answers().silent().isEmpty() || waited.compareTo(TagChecks.CACHE_LIFETIME) > 0);
                     if (isKnown || waited.compareTo(RECORD_TIMEOUT) > 0) {
                         replies.values().removeIf(reply -> !reply.needsCopy());
                         return CompletableFuture.completedFuture(List.copyOf(replies.keySet()));
@@ -110,8 +110,10 @@ public final class ImageSurveys {
                     return CompletableFuture.supplyAsync(
                                     () -> revision,
                                     CompletableFuture.delayedExecutor(
-                                            POLL.toMillis() + replies.size(), TimeUnit.MILLISECONDS, Callbacks.POOL))
-                            .thenCompose(same -> announce(same, startNanos));
+                                            POLL_INTERVAL.toMillis() + replies.size(),
+                                            TimeUnit.MILLISECONDS,
+                                            Callbacks.POOL))
+                            .thenCompose(same -> awaitPushesKnown(same, startNanos));
                 });
     }
 
@@ -124,14 +126,14 @@ public final class ImageSurveys {
 
     private SortedMap<String, Reply> replies(Probe probe, QueryResult<Reply> result) {
         SortedMap<String, Reply> replies = new TreeMap<>(result.answers().byMember());
-        BiConsumer<Collection<String>, ImageState> assume = (members, state) -> members.stream()
+        BiConsumer<Collection<String>, ImageState> addPlaceholders = (members, state) -> members.stream()
                 .filter(member -> context.records().revokedAt(member).isEmpty()
                         && DeployContext.matches(
                                 probe.selector(), context.host().labelsOf(member)))
                 .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0, false)));
-        assume.accept(result.answers().without(), ImageState.of(ImageState.Kind.SILENT));
-        assume.accept(context.host().vanished(), ImageState.of(ImageState.Kind.OFFLINE));
-        assume.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
+        addPlaceholders.accept(result.answers().without(), ImageState.of(ImageState.Kind.SILENT));
+        addPlaceholders.accept(context.host().vanishedMembers(), ImageState.of(ImageState.Kind.OFFLINE));
+        addPlaceholders.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
         replies.keySet().removeIf(member -> !Names.NODE.matcher(member).matches());
         return replies;
     }

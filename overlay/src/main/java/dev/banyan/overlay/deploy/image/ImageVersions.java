@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy.image;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.FileStatus;
-import dev.banyan.overlay.base.platform.Links;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.deploy.common.DeployContext;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.common.DeploymentFile;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
@@ -34,31 +34,31 @@ final class ImageVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
 
     private final String group;
-    private final DeployedName deployed;
+    private final DeployedVersions deployed;
     private final Versions versions;
 
     ImageVersions(DeployContext context, Path directory, String name) {
         this.group = context.group();
-        this.deployed = new DeployedName(context.storage().directories(), directory, name);
+        this.deployed = new DeployedVersions(context.storage().directories(), directory, name);
         this.versions = context.storage().directories().versions(directory, name);
     }
 
     /** The copies of these versions that are complete and not known to be modified, in the same order. */
-    Map<Content, StoredVersion> find(List<Content> contents) throws IOException {
+    Map<Content, StoredVersion> findIntact(List<Content> contents) throws IOException {
         Map<VersionId, StoredVersion> intact = new HashMap<>();
         versions.all().stream()
                 .filter(version -> version.modification().isEmpty() && isComplete(version))
                 .forEach(version -> intact.put(version.metadata().id(), version));
         Map<Content, StoredVersion> found = new LinkedHashMap<>();
         for (Content content : contents) {
-            Optional.ofNullable(intact.get(DeployedName.idOf(content)))
+            Optional.ofNullable(intact.get(DeployedVersions.idOf(content)))
                     .ifPresent(version -> found.put(content, version));
         }
         return found;
     }
 
     private boolean isComplete(StoredVersion version) {
-        Optional<String> missing = Integrity.missing(version, versions.opener());
+        Optional<String> missing = Integrity.findMissingFile(version, versions.opener());
         if (missing.isPresent() && Files.exists(version.directory())) {
             LOG.warn("{} is damaged, and is downloaded again: {}", version.directory(), missing.get());
             try {
@@ -70,11 +70,11 @@ final class ImageVersions {
         return missing.isEmpty();
     }
 
-    /** Verifies a version and records any modification, so that {@link #find} omits the version. Throws if that cannot be recorded. */
+    /** Verifies a version and records any modification, so that {@link #findIntact} omits the version. Throws if that cannot be recorded. */
     void verify(Content content) throws IOException {
-        Optional<String> unrecorded = deployed.verify(DeployedName.idOf(content));
-        if (unrecorded.isPresent()) {
-            throw new IOException(unrecorded.get());
+        Optional<String> unsavedModification = deployed.verify(DeployedVersions.idOf(content));
+        if (unsavedModification.isPresent()) {
+            throw new IOException(unsavedModification.get());
         }
     }
 
@@ -105,7 +105,7 @@ final class ImageVersions {
             return;
         }
         if (!deployed.state().equals(Optional.of(state))) {
-            deployed.store(state);
+            deployed.storeState(state);
         }
         StoredVersion newest = held.values().iterator().next();
         if (versions.current()
@@ -119,7 +119,7 @@ final class ImageVersions {
     void delete() throws IOException {
         if (deployed.state().filter(state -> state.group().equals(group)).isPresent()) {
             deployed.delete(true);
-            deployed.store(DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
+            deployed.storeState(DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
         }
     }
 
@@ -127,7 +127,7 @@ final class ImageVersions {
      * Replaces the blobs that the node also has elsewhere with hard links. Such duplicates come from earlier releases of Banyan, from small
      * images, and from concurrent downloads. If hard links are unsupported, each version keeps its own copy.
      */
-    static void shareBlobs(StoredVersion added, ContentIndex stored) {
+    static void hardLinkDuplicateBlobs(StoredVersion added, ContentIndex stored) {
         Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
         try (Stream<Path> blobs = Files.list(added.files().resolve(StoredImages.BLOBS))) {
             for (Path blob : blobs.toList()) {
@@ -138,7 +138,7 @@ final class ImageVersions {
                         .orElse(blob);
                 if (linkCount(same) >= linkCount(blob) && !same.equals(blob) && Files.mismatch(same, blob) < 0) {
                     Files.deleteIfExists(link);
-                    AtomicFile.at(blob).moveFrom(Links.createHard(link, same));
+                    AtomicFile.at(blob).moveFrom(FileLinks.createHard(link, same));
                 }
             }
         } catch (IOException e) {

@@ -10,9 +10,9 @@ import java.util.function.Function;
 /** Gives this member's registry mirror access to the images that have been pushed to the member. Thread-safe. */
 public interface MemberImages {
     /** The images of a repository that this member is to serve, the newest first. Does not block. */
-    List<ServedImage> served(String repository);
+    List<ServedImage> servedImages(String repository);
 
-    /** Waits up to a few seconds until {@link #served} includes every acknowledged push. Returns empty if it does, or else the reason. */
+    /** Waits up to a few seconds until {@link #servedImages} includes every acknowledged push. Returns empty if it does, or else the reason. */
     Optional<String> awaitCurrent() throws InterruptedException;
 
     /**
@@ -22,20 +22,20 @@ public interface MemberImages {
      * @param mayWait whether the stream may wait for bytes that have not arrived
      * @return empty if no download has the blob, or if that download has stalled
      */
-    Optional<InputStream> arriving(String digest, long position, boolean mayWait);
+    Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait);
 
     /** Whether the background download of an image is about to start, or has ended and the image is about to be served. */
     boolean isExpected(String repository, String imageDigest);
 
     /** Whether a background download of a repository is running, but has not yet received its list of blobs. */
-    boolean isStarting(String repository);
+    boolean isDownloadStarting(String repository);
 
     /**
      * Postpones the background downloads of a repository until the returned action is run, so that they can reuse a blob that a pull is
      * fetching. A download that has already started is not affected. Run the action exactly once.
      */
-    Runnable postpone(String repository);
+    Runnable postponeDownloads(String repository);
 
     /** Sets the function that maps the digest of an image to the digests of its large blobs. The function must not block. */
-    void findLayersWith(Function<String, CompletionStage<Set<String>>> layers);
+    void setLayerFinder(Function<String, CompletionStage<Set<String>>> layers);
 }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy.image;
 
 import dev.banyan.overlay.deploy.common.DeployContext;
-import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeployedVersions;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.PushedImage;
@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 /** Checks that this member has the images that deployed versions need, which {@link ImageFollowers} downloads. Thread-safe. */
 public final class NeededImages {
     /** The time for which a missing push is awaited, because the push's record can arrive after the deployment's record. */
-    private static final Duration RECORD_DELAY = Duration.ofSeconds(20);
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final int UNKNOWN_MAX = 1024;
+    private static final int UNKNOWN_IMAGES_MAX = 1024;
 
     private final DeployContext context;
     private final ImageFollowers followers;
@@ -40,9 +40,9 @@ public final class NeededImages {
     public Inspection inspect(Application application, Inspection files, boolean verify) throws IOException {
         Inspection result = files;
         for (Application.Image image : application.images()) {
-            Optional<Inspection> lack = inspect(image, files, verify);
-            if (lack.isPresent() && result.presence() != Inspection.Presence.BLOCKED) {
-                result = lack.get();
+            Optional<Inspection> obstacle = inspect(image, files, verify);
+            if (obstacle.isPresent() && result.presence() != Inspection.Presence.BLOCKED) {
+                result = obstacle.get();
             }
         }
         return result;
@@ -52,16 +52,16 @@ public final class NeededImages {
         String name = "the image " + image.repository() + "@sha256:"
                 + VersionId.abbreviate(image.digest().substring(image.digest().indexOf(':') + 1));
         if (followers.mirrorPort() == 0) {
-            return Optional.of(files.as(
+            return Optional.of(files.withObstacle(
                     Inspection.Presence.BLOCKED,
                     name + " needs a standalone node with banyan.mirror.port; set it there"));
         }
-        PushedImage pushed = followers.selectedWithAuxiliary(image.repository()).stream()
+        PushedImage pushed = followers.imagesToServeWithAuxiliary(image.repository()).stream()
                 .filter(one -> one.digest().equals(image.digest()))
                 .findFirst()
                 .orElse(null);
         if (pushed == null) {
-            return Optional.of(files.as(
+            return Optional.of(files.withObstacle(
                     isRecordExpected(image) ? Inspection.Presence.AWAITS_IMAGE : Inspection.Presence.BLOCKED,
                     name + " is missing, because it has been removed or was not pushed to this member; push it again"));
         }
@@ -69,31 +69,33 @@ public final class NeededImages {
         ImageState state = state(pushed, verify);
         return switch (state.kind()) {
             case READY -> Optional.empty();
-            case FAILED -> Optional.of(files.as(Inspection.Presence.BLOCKED, name + " is missing: " + state.detail()));
+            case FAILED ->
+                Optional.of(files.withObstacle(Inspection.Presence.BLOCKED, name + " is missing: " + state.detail()));
             default ->
-                Optional.of(files.as(Inspection.Presence.AWAITS_IMAGE, name + " is missing, and is being downloaded"));
+                Optional.of(files.withObstacle(
+                        Inspection.Presence.AWAITS_IMAGE, name + " is missing, and is being downloaded"));
         };
     }
 
     private boolean isRecordExpected(Application.Image image) {
-        if (unknownSinceNanos.size() > UNKNOWN_MAX) {
+        if (unknownSinceNanos.size() > UNKNOWN_IMAGES_MAX) {
             unknownSinceNanos.clear();
         }
         long nowNanos = context.nowNanos();
-        return nowNanos - unknownSinceNanos.computeIfAbsent(image, absent -> nowNanos) < RECORD_DELAY.toNanos();
+        return nowNanos - unknownSinceNanos.computeIfAbsent(image, absent -> nowNanos) < RECORD_TIMEOUT.toNanos();
     }
 
     private ImageState state(PushedImage image, boolean verify) throws IOException {
-        ImageFollower follower = followers.of(image.repository()).orElse(null);
+        ImageFollower follower = followers.followerOf(image.repository()).orElse(null);
         if (follower == null) {
             return ImageState.of(ImageState.Kind.FETCHING);
         }
         ImageState state = follower.state(image);
         if (state.kind() == ImageState.Kind.READY) {
-            DeployedName copies =
-                    context.versionsOf(context.imageName(image.repository())).orElseThrow();
-            VersionId id = DeployedName.idOf(image.content());
-            if ((verify && copies.verify(id).isPresent()) || !copies.holds(id)) {
+            DeployedVersions copies = context.versionsOf(context.storedImageName(image.repository()))
+                    .orElseThrow();
+            VersionId id = DeployedVersions.idOf(image.content());
+            if ((verify && copies.verify(id).isPresent()) || !copies.hasUnmodifiedCopy(id)) {
                 follower.verify(image.content());
                 return ImageState.of(ImageState.Kind.FETCHING);
             }

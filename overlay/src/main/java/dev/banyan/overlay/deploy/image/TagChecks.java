@@ -36,7 +36,7 @@ public final class TagChecks {
      * How long the root caches the authors' responses. If a member is silent, a push is acknowledged only after this time, when the cache has
      * expired.
      */
-    static final Duration LEASE = Duration.ofSeconds(1);
+    static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TagChecks.class);
     private static final Duration AUTHOR_TIMEOUT = Duration.ofSeconds(1);
@@ -79,11 +79,13 @@ public final class TagChecks {
         this.context = context;
         this.host = context.host();
         this.staleness = new RecordStaleness(host.nowNanos(), pausedNanos(), host.rootSinceNanos());
-        this.rootQuery = queries.reserved(StateMessage.Asked.TO_ROOT + "deploy-images", TopicCodec.text(), REVISIONS);
-        this.memberQuery = queries.reserved(QueryService.RESERVED + "image-revisions", TopicCodec.text(), REVISIONS);
-        rootQuery.answerLater(
-                any -> CompletableFuture.completedFuture(any).thenComposeAsync(ignored -> asRoot(), Callbacks.POOL));
-        memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), own())));
+        this.rootQuery = queries.reservedQuestions(
+                StateMessage.Asked.TO_ROOT_PREFIX + "deploy-images", TopicCodec.text(), REVISIONS);
+        this.memberQuery = queries.reservedQuestions(
+                QueryService.RESERVED_PREFIX + "image-revisions", TopicCodec.text(), REVISIONS);
+        rootQuery.answerLater(any ->
+                CompletableFuture.completedFuture(any).thenComposeAsync(ignored -> revisionsAsRoot(), Callbacks.POOL));
+        memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
     }
 
     /** The wall clock minus the node's clock, which stops during pauses. A monotonic clock would miss a suspension of the machine. */
@@ -91,7 +93,7 @@ public final class TagChecks {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
 
-    private Map<String, Long> own() {
+    private Map<String, Long> ownRevisions() {
         return context.records().images().revisions(host.group());
     }
 
@@ -99,20 +101,20 @@ public final class TagChecks {
         if (staleness.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
             survey = null;
         }
-        return staleness.isSettled(host.nowNanos());
+        return staleness.mayRelyOnRecords(host.nowNanos());
     }
 
     /** Checks periodically while the records may be stale, so that their grace period starts when they become stale, not at the next pull. */
-    synchronized void watch() {
+    synchronized void recheckWhileStale() {
         isSettled();
         if (staleness.mayBeStale() && !isWatching) {
             isWatching = true;
-            context.thread().later(RECHECK_INTERVAL.toNanos(), () -> {
-                var unused = check().thenRun(() -> {
+            context.thread().schedule(RECHECK_INTERVAL.toNanos(), () -> {
+                var unused = requiredRevisions().thenRun(() -> {
                     synchronized (this) {
                         isWatching = false;
                     }
-                    watch();
+                    recheckWhileStale();
                 });
             });
         }
@@ -123,68 +125,70 @@ public final class TagChecks {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         Optional<Map<String, Long>> required = Optional.empty();
         do {
-            required = required.or(() -> check().join());
-            if (required.filter(this::hasAll).isPresent()) {
+            required = required.or(() -> requiredRevisions().join());
+            if (required.filter(this::hasRevisions).isPresent()) {
                 return Optional.empty();
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
         } while (System.nanoTime() - deadlineNanos < 0);
-        watch();
+        recheckWhileStale();
         return Optional.of(
                 required.isPresent()
                         ? "the record of a recent push has not reached this member"
                         : "this member has no contact with its group, and may have missed a push");
     }
 
-    private boolean hasAll(Map<String, Long> required) {
-        Map<String, Long> own = own();
+    private boolean hasRevisions(Map<String, Long> required) {
+        Map<String, Long> own = ownRevisions();
         return context.settings().from().stream()
                 .allMatch(author -> own.getOrDefault(author, 0L) >= required.getOrDefault(author, 0L));
     }
 
     /** Completes with the revisions that this member must have, or with nothing if it cannot know them. Never fails. */
-    private CompletableFuture<Optional<Map<String, Long>>> check() {
+    private CompletableFuture<Optional<Map<String, Long>>> requiredRevisions() {
         isSettled();
         return CompletableFuture.completedFuture(host)
                 .thenCompose(DeployHost::root)
-                .thenComposeAsync(this::ask, Callbacks.POOL)
+                .thenComposeAsync(this::askRoot, Callbacks.POOL)
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     LOG.debug("cannot check the image records", failure);
-                    return checked(new Revisions(false, Map.of()));
+                    return recordResult(new Revisions(false, Map.of()));
                 })
                 .thenApply(
                         known -> Optional.of(known).filter(Revisions::isSettled).map(Revisions::byAuthor));
     }
 
-    private CompletionStage<Revisions> ask(Optional<String> root) {
+    private CompletionStage<Revisions> askRoot(Optional<String> root) {
         if (root.isEmpty()) {
-            checked(new Revisions(false, Map.of()));
+            recordResult(new Revisions(false, Map.of()));
             return CompletableFuture.completedStage(new Revisions(isSettled(), Map.of()));
         }
         return root.get().equals(context.self())
-                ? asRoot()
-                : rootQuery.query("", TIMEOUT, List.of(root.get())).thenApply(result -> checked(ofRoot(result)));
+                ? revisionsAsRoot()
+                : rootQuery
+                        .query("", TIMEOUT, List.of(root.get()))
+                        .thenApply(result -> recordResult(responseOfRoot(result)));
     }
 
     /** Extracts the root's response. A root that runs Banyan 0.3.0 does not know the query, which counts as a confirmation. */
-    private static Revisions ofRoot(QueryResult<Revisions> result) {
+    private static Revisions responseOfRoot(QueryResult<Revisions> result) {
         return result.answers().byMember().values().stream()
                 .findAny()
                 .orElseGet(() -> new Revisions(!result.answers().without().isEmpty(), Map.of()));
     }
 
-    private synchronized Revisions checked(Revisions result) {
-        staleness.checked(host.nowNanos(), result.isSettled());
+    private synchronized Revisions recordResult(Revisions result) {
+        staleness.recordConfirmation(host.nowNanos(), result.isSettled());
         return result;
     }
 
-    private synchronized CompletableFuture<Revisions> asRoot() {
+    private synchronized CompletableFuture<Revisions> revisionsAsRoot() {
         boolean isSettled = isSettled();
         CompletableFuture<Revisions> current = survey;
-        if (current == null || System.nanoTime() - surveyStartNanos >= LEASE.toNanos()) {
+        if (current == null || System.nanoTime() - surveyStartNanos >= CACHE_LIFETIME.toNanos()) {
             surveyStartNanos = System.nanoTime();
-            current = survey(isSettled).thenApply(this::checked);
+            current = survey(isSettled).thenApply(this::recordResult);
             survey = current;
         }
         return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
@@ -192,7 +196,7 @@ public final class TagChecks {
 
     /** Asks the authors for their revisions. A root that may be stale asks all members, since a current one can stand in for an author. */
     private CompletableFuture<Revisions> survey(boolean isSettled) {
-        Set<String> authors = own().keySet();
+        Set<String> authors = ownRevisions().keySet();
         List<String> online = host.members().stream()
                 .filter(member -> !member.equals(context.self())
                         && (authors.contains(CertificateNames.normalized(member))
@@ -219,7 +223,7 @@ public final class TagChecks {
     }
 
     private Revisions merged(boolean isSettled, Collection<Revisions> others) {
-        Map<String, Long> highest = new HashMap<>(own());
+        Map<String, Long> highest = new HashMap<>(ownRevisions());
         others.forEach(one -> one.byAuthor().forEach((author, number) -> highest.merge(author, number, Math::max)));
         return new Revisions(isSettled, highest);
     }

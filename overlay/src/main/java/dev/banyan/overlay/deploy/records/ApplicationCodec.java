@@ -28,7 +28,7 @@ public final class ApplicationCodec {
         DeployOptions.defaults()
                 .withHooks(hooks)
                 .withImages(images.stream().map(Application.Image::toString).toList());
-        return new Application(byKey(hooks), images);
+        return new Application(commandsByHookKey(hooks), images);
     }
 
     /** Reads the words of a command as bytes, because a script may contain line breaks, which {@link FieldReader#text} refuses. */
@@ -36,7 +36,7 @@ public final class ApplicationCodec {
         return in.list(DeployOptions.HOOK_BYTES_MAX, word -> new String(word.bytes(), StandardCharsets.UTF_8));
     }
 
-    public static SortedMap<String, List<String>> byKey(Map<DeployHook, List<String>> hooks) {
+    public static SortedMap<String, List<String>> commandsByHookKey(Map<DeployHook, List<String>> hooks) {
         SortedMap<String, List<String>> commands = new TreeMap<>();
         hooks.forEach((hook, command) -> commands.put(hook.key(), command));
         return commands;

@@ -35,7 +35,7 @@ public record DeploySettings(
         Section deploy = banyan.section("deploy");
         Section receive = banyan.section("receive");
         if (!deploy.flag("strict", true)) {
-            throw deploy.bad(
+            throw deploy.invalid(
                     "strict",
                     "cannot be off, because commands always inherit omitted options; remove it, and pass --all-members,"
                             + " --canary 0, --batch 100% or --version-id where a script relies on the defaults");
@@ -44,7 +44,8 @@ public record DeploySettings(
         List<String> from = deploy.has("from") ? deploy.texts("from") : hook.from();
         for (String name : from) {
             if (!Names.NODE.matcher(name).matches()) {
-                throw deploy.bad("from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
+                throw deploy.invalid(
+                        "from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
             }
         }
         Map<Follower.Program, List<String>> commands = Stream.of(Follower.Program.values())
@@ -54,7 +55,7 @@ public record DeploySettings(
         List<String> patterns = deploy.texts("application-hooks", List.of());
         for (String pattern : patterns) {
             if (pattern.isBlank() || pattern.contains("/")) {
-                throw deploy.bad(
+                throw deploy.invalid(
                         "application-hooks",
                         "must list names of deployments, such as [\"shop\", \"team-*\"], but contains '" + pattern
                                 + "'");

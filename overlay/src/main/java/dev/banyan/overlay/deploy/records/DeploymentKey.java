@@ -26,7 +26,7 @@ public record DeploymentKey(String name, String environment) implements Comparab
                     "an environment must have 1 to 63 letters, digits, '.', '_' or '-', such as live, was '" + given
                             + "'");
         }
-        return environment.equals(Environments.DEFAULT) ? "" : environment;
+        return environment.equals(Environments.DEFAULT_DISPLAY_NAME) ? "" : environment;
     }
 
     /** Parses the result of {@link #encoded}. */

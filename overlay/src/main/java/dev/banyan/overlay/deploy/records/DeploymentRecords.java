@@ -82,7 +82,7 @@ public final class DeploymentRecords {
             record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
         }
         if (id.key().startsWith(ImageRecords.PREFIX)) {
-            images.changed(id, record, isTrusted(id.author()));
+            images.onRecordChanged(id, record, isTrusted(id.author()));
         }
         if (!id.key().startsWith(LedgerIndex.PREFIX)) {
             return;
@@ -94,7 +94,7 @@ public final class DeploymentRecords {
                             .filter(listener -> listener.getKey().equals(name.group()))
                             .forEach(listener -> listener.getValue().accept(name.name())));
         } else {
-            foreign.changed(id, record);
+            foreign.onRecordChanged(id, record);
         }
     }
 
@@ -133,24 +133,24 @@ public final class DeploymentRecords {
     }
 
     /** The ledgers that this member follows, by environment. */
-    public SortedMap<String, Ledger> followed(String group, String name) {
+    public SortedMap<String, Ledger> followedLedgers(String group, String name) {
         return index.ledgers(group, name, id -> settings.follows(id.author()));
     }
 
     /** The ledgers merged from the records of this node and of the authors that it follows, by environment. */
-    public SortedMap<String, Ledger> trusted(String group, String name) {
+    public SortedMap<String, Ledger> trustedLedgers(String group, String name) {
         return index.ledgers(group, name, id -> true);
     }
 
     /** The last generation of each author that this member follows. */
-    public List<Generation> heads(String group, DeploymentKey key) {
+    public List<Generation> lastGenerationsOfAuthors(String group, DeploymentKey key) {
         return index.heads(group, key, id -> settings.follows(id.author()));
     }
 
     /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the other authors. */
-    public SortedMap<String, Ledger> displayed(String group, String name) {
+    public SortedMap<String, Ledger> displayedLedgers(String group, String name) {
         SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
-        all.putAll(trusted(group, name));
+        all.putAll(trustedLedgers(group, name));
         return all;
     }
 
@@ -180,11 +180,12 @@ public final class DeploymentRecords {
                         ownKeys.stream()
                                         .filter(own -> !own.startsWith(ImageRecords.PREFIX))
                                         .count()
-                                < RecordTable.QUOTA,
+                                < RecordTable.NODE_QUOTA,
                         foreign::index)
                 .orElseThrow(
                         () -> new OverlayException(
-                                "cannot record " + key + ": " + self + " has reached its limit of " + RecordTable.QUOTA
+                                "cannot record " + key + ": " + self + " has reached its limit of "
+                                        + RecordTable.NODE_QUOTA
                                         + " deployments at a time; remove one of them with 'banyan deployment remove', or use another deployer"));
     }
 
@@ -215,7 +216,7 @@ public final class DeploymentRecords {
             Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
                     .limit(Math.max(0, freeCount))
                     .iterator();
-            Map<String, ImagePage> changed = images.view(group).pages().change(self, added, removed, freeKeys);
+            Map<String, ImagePage> changed = images.view(group).pages().pagesToWrite(self, added, removed, freeKeys);
             // Check that the pages can be decoded, because an unreadable record would remove all its tags.
             changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
             changed.entrySet().stream()
@@ -252,7 +253,7 @@ public final class DeploymentRecords {
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
                 || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {
-            Ledger ledger = trusted(group, key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+            Ledger ledger = trustedLedgers(group, key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
             Ledger accepted = new Ledger(index.heads(
                     group,
                     key,
@@ -266,6 +267,6 @@ public final class DeploymentRecords {
     }
 
     public CompletionStage<Boolean> restored() {
-        return service.restored();
+        return service.damageRepaired();
     }
 }

@@ -31,21 +31,21 @@ public final class DeploymentWatch {
         this.settings = settings;
         this.service = service;
         for (DurableRecord record : stored) {
-            changed(record.id(), Optional.of(record));
+            onRecordChanged(record.id(), Optional.of(record));
         }
-        service.watch(this::changed);
+        service.watch(this::onRecordChanged);
     }
 
-    private void changed(RecordId id, Optional<DurableRecord> record) {
+    private void onRecordChanged(RecordId id, Optional<DurableRecord> record) {
         if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
             // Start the deployments before applying the record, because followers treat the records that they find at
             // their start as possibly stale.
-            takeWaiting().forEach(Lazy::start);
+            markSeenAndTakeWaiting().forEach(Lazy::start);
         }
         apply(id, record);
     }
 
-    private synchronized List<Lazy<?>> takeWaiting() {
+    private synchronized List<Lazy<?>> markSeenAndTakeWaiting() {
         hasSeenRecord = true;
         List<Lazy<?>> taken = List.copyOf(waiting);
         waiting.clear();
@@ -74,7 +74,7 @@ public final class DeploymentWatch {
     }
 
     /** Reverts {@link #startOnRecord}, because the node has left the group. */
-    public synchronized void forget(Lazy<?> deployments) {
+    public synchronized void cancelStartOnRecord(Lazy<?> deployments) {
         waiting.remove(deployments);
     }
 

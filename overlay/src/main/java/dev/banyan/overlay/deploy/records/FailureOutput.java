@@ -19,26 +19,26 @@ public final class FailureOutput {
     private FailureOutput() {}
 
     /** Returns the failed program's output, followed by as many of the last lines of the hook's {@code log} as fit. */
-    public static List<String> join(List<String> failed, List<String> log) {
-        List<String> lines = new ArrayList<>(failed);
+    public static List<String> appendLogTail(List<String> programOutput, List<String> log) {
+        List<String> lines = new ArrayList<>(programOutput);
         lines.add(ProgramOutput.LOG_HEADING);
         int first = lines.size();
         for (int index = log.size() - 1; index >= 0 && lines.size() < LINES_MAX; index--) {
             lines.add(first, UntrustedText.abbreviate(log.get(index), LINE_CHARS_MAX));
-            if (bytes(lines) > BYTES_MAX) {
+            if (utf8Length(lines) > BYTES_MAX) {
                 lines.remove(first);
                 break;
             }
         }
-        return lines.size() == first ? failed : received(lines);
+        return lines.size() == first ? programOutput : sanitize(lines);
     }
 
-    private static int bytes(List<String> lines) {
+    private static int utf8Length(List<String> lines) {
         return String.join("", lines).getBytes(StandardCharsets.UTF_8).length;
     }
 
     /** Returns the last lines that fit into the bounds, without control characters. The lines may come from another member. */
-    public static List<String> received(List<String> lines) {
+    public static List<String> sanitize(List<String> lines) {
         return UntrustedText.lastLines(lines, LINES_MAX, BYTES_MAX);
     }
 }

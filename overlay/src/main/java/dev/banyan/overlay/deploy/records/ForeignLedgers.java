@@ -16,23 +16,24 @@ final class ForeignLedgers {
     private static final int INFLATED_BYTES_MAX = 128 * 1024;
 
     /** The changed records that have not been indexed yet; an empty value denotes a deletion. */
-    private final ConcurrentSkipListMap<RecordId, Optional<DurableRecord>> changes = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<RecordId, Optional<DurableRecord>> queuedChanges =
+            new ConcurrentSkipListMap<>();
 
     private final Set<RecordId> indexed = new HashSet<>();
     private final LedgerIndex index = new LedgerIndex();
 
     /** Queues a changed or deleted record for {@link #index()}. Does not block. */
-    void changed(RecordId id, Optional<DurableRecord> record) {
-        changes.put(id, record);
+    void onRecordChanged(RecordId id, Optional<DurableRecord> record) {
+        queuedChanges.put(id, record);
     }
 
     /** Applies the queued changes, and returns the index. New records beyond {@link #RECORDS_MAX} stay queued. */
     synchronized LedgerIndex index() {
-        changes.forEach((id, record) -> {
+        queuedChanges.forEach((id, record) -> {
             if (record.isEmpty() || indexed.contains(id) || indexed.size() < RECORDS_MAX) {
                 record.ifPresentOrElse(stored -> indexed.add(id), () -> indexed.remove(id));
                 index.put(id, record.flatMap(ForeignLedgers::decode));
-                changes.remove(id, record);
+                queuedChanges.remove(id, record);
             }
         });
         return index;

@@ -38,7 +38,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
      * The values of {@code keep} that 0.3.0 recorded without {@code --keep}: its default, and the maximum that later releases write for "keep
      * all".
      */
-    private static final Set<Integer> UNCHOSEN_KEEP = Set.of(10, ImageCatalog.KEEP_MAX);
+    private static final Set<Integer> DEFAULT_KEEP_VALUES = Set.of(10, ImageCatalog.KEEP_MAX);
 
     private static final HexFormat HEX = HexFormat.of();
 
@@ -48,7 +48,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
                 Stream.concat(removed.stream(), other.removed.stream()).toList());
     }
 
-    boolean fits() {
+    boolean fitsInRecord() {
         return encode().length <= BYTES_MAX;
     }
 
@@ -59,13 +59,13 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         }
         return new FieldWriter()
                 .text(FORMAT)
-                .list(images, ImagePage::write)
+                .list(images, ImagePage::writeImage)
                 .list(removed, FieldWriter::number)
                 .bytes(expiring.toByteArray())
                 .toBytes();
     }
 
-    private static void write(FieldWriter out, PushedImage image) {
+    private static void writeImage(FieldWriter out, PushedImage image) {
         out.number(image.push().id())
                 .number(image.push().millis())
                 .text(image.selector())
@@ -89,10 +89,10 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         List<Long> removed = in.list(BYTES_MAX, FieldReader::number);
         IntPredicate expires = in.hasMore()
                 ? BitSet.valueOf(in.bytes())::get
-                : i -> !UNCHOSEN_KEEP.contains(images.get(i).keep());
+                : i -> !DEFAULT_KEEP_VALUES.contains(images.get(i).keep());
         for (int i = 0; i < images.size(); i++) {
             if (!expires.test(i)) {
-                images.set(i, images.get(i).keepingAll());
+                images.set(i, images.get(i).withKeepAll());
             }
         }
         return new ImagePage(List.copyOf(images), removed);
@@ -100,22 +100,22 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
 
     private static PushedImage image(String author, FieldReader in) {
         return new PushedImage(
-                new PushedImage.Push(in.number(), author, positive(in, MILLIS_MAX), LedgerCodec.selector(in)),
+                new PushedImage.Push(in.number(), author, readPositive(in, MILLIS_MAX), LedgerCodec.readSelector(in)),
                 in.text(),
                 in.text(),
-                Sha256.PREFIX + digest(in),
-                new Content(digest(in), digest(in), positive(in, Long.MAX_VALUE), false, "", List.of()),
+                Sha256.PREFIX + readDigest(in),
+                new Content(readDigest(in), readDigest(in), readPositive(in, Long.MAX_VALUE), false, "", List.of()),
                 in.flag(),
-                (int) positive(in, ImageCatalog.KEEP_MAX));
+                (int) readPositive(in, ImageCatalog.KEEP_MAX));
     }
 
-    private static String digest(FieldReader in) {
+    private static String readDigest(FieldReader in) {
         String digits = HEX.formatHex(in.bytes());
         DirectoryHeader.requireDigest(digits);
         return digits;
     }
 
-    private static long positive(FieldReader in, long max) {
+    private static long readPositive(FieldReader in, long max) {
         long number = in.number();
         if (number < 1 || number > max) {
             throw new IllegalArgumentException(number + " is not between 1 and " + max);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** The image records of one group. Merges them into a catalog, and packs an author's changes into that author's records. Immutable. */
 public record ImagePages(Map<RecordId, ImagePage> pages) {
     /** The maximum number of records that one author uses for the images of a group. */
-    static final int PAGES_MAX = RecordTable.QUOTA / 2;
+    static final int PAGES_MAX = RecordTable.NODE_QUOTA / 2;
 
     ImageCatalog catalog(Predicate<String> authors) {
         List<ImagePage> selected = pages.entrySet().stream()
@@ -40,7 +40,7 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
      *
      * @param freeKeys keys for further records, as many as the author's quota allows
      */
-    Map<String, ImagePage> change(
+    Map<String, ImagePage> pagesToWrite(
             String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
         Set<PushedImage> live = new HashSet<>(catalog(any -> true).all());
         removed.forEach(live::remove);
@@ -60,17 +60,17 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
                                         .toList()));
             }
         });
-        added.forEach(image -> pack(new ImagePage(List.of(image), List.of()), own, freeKeys));
+        added.forEach(image -> addToFirstPageWithRoom(new ImagePage(List.of(image), List.of()), own, freeKeys));
         removed.stream()
                 .filter(image -> !image.push().author().equals(author))
-                .forEach(image -> pack(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
+                .forEach(image -> addToFirstPageWithRoom(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
         own.entrySet().removeIf(page -> page.getValue().equals(pages.get(new RecordId(author, page.getKey()))));
         return own;
     }
 
-    private static void pack(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
+    private static void addToFirstPageWithRoom(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
         String key = own.entrySet().stream()
-                .filter(page -> page.getValue().plus(entry).fits())
+                .filter(page -> page.getValue().plus(entry).fitsInRecord())
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .or(() ->

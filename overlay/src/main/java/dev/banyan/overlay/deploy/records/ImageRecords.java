@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** The pushed images in a node's durable records, for all its groups. Thread-safe; no method blocks. */
 public final class ImageRecords {
-    static final String PREFIX = RecordTable.IMAGES;
+    static final String PREFIX = RecordTable.IMAGE_KEY_PREFIX;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageRecords.class);
 
@@ -49,7 +49,7 @@ public final class ImageRecords {
      *
      * @param isTrusted whether its author is this node or one that it follows; other records count only towards revisions
      */
-    void changed(RecordId id, Optional<DurableRecord> record, boolean isTrusted) {
+    void onRecordChanged(RecordId id, Optional<DurableRecord> record, boolean isTrusted) {
         synchronized (this) {
             sequences.remove(id);
             record.ifPresent(stored -> sequences.put(id, stored.stamp().sequence()));
@@ -85,15 +85,15 @@ public final class ImageRecords {
         return PREFIX + group + "/" + UUID.randomUUID();
     }
 
-    private static boolean isIn(String group, RecordId id) {
+    private static boolean belongsToGroup(String group, RecordId id) {
         return id.key().startsWith(PREFIX + group + "/");
     }
 
     public synchronized View view(String group) {
         return views.computeIfAbsent(group, absent -> {
-            Map<RecordId, ImagePage> own = new TreeMap<>(pages);
-            own.keySet().removeIf(id -> !isIn(group, id));
-            ImagePages all = new ImagePages(own);
+            Map<RecordId, ImagePage> groupPages = new TreeMap<>(pages);
+            groupPages.keySet().removeIf(id -> !belongsToGroup(group, id));
+            ImagePages all = new ImagePages(groupPages);
             ImageCatalog followed = all.catalog(settings::follows);
             ImageCatalog trusted = all.catalog(author -> true);
             return new View(
@@ -115,7 +115,7 @@ public final class ImageRecords {
     /** The {@link #revision}s of all authors. */
     public synchronized Map<String, Long> revisions(String group) {
         return sequences.entrySet().stream()
-                .filter(one -> isIn(group, one.getKey()))
+                .filter(one -> belongsToGroup(group, one.getKey()))
                 .collect(Collectors.toMap(one -> one.getKey().author(), Map.Entry::getValue, Long::sum));
     }
 }

@@ -62,7 +62,7 @@ public final class LedgerCodec {
     /** The limit of all counters. Only a forged record reaches it. */
     private static final long COUNTER_MAX = Intent.NUMBER_MAX;
 
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern GENERATION_ID_PATTERN = Pattern.compile("[0-9a-f]{16}");
 
     private static final int TOMBSTONE_BYTES_MAX = 2 * 1024;
 
@@ -91,8 +91,10 @@ public final class LedgerCodec {
                     .list(kept, (out, one) -> write(write(out, one.intent()), one.progress()));
             LedgerExtension.write(writer, kept, entry.tombstones());
             byte[] fields = writer.toBytes();
-            byte[] body =
-                    new FieldWriter().text(format(kept)).bytes(deflate(fields)).toBytes();
+            byte[] body = new FieldWriter()
+                    .text(formatTagFor(kept))
+                    .bytes(deflate(fields))
+                    .toBytes();
             if (body.length <= BODY_BYTES_MAX && fields.length <= INFLATED_BYTES_MAX) {
                 return body;
             }
@@ -103,7 +105,7 @@ public final class LedgerCodec {
                 + " bytes; use fewer shared paths or a smaller batch");
     }
 
-    private static String format(List<Generation> generations) {
+    private static String formatTagFor(List<Generation> generations) {
         boolean isExtended = generations.stream()
                 .anyMatch(one -> one.intent().hasApplication()
                         || one.progress().failures().stream()
@@ -111,7 +113,7 @@ public final class LedgerCodec {
         return isExtended ? APPLICATION_FORMAT : FORMAT;
     }
 
-    static boolean fits(List<Tombstone> tombstones) {
+    static boolean hasRoomForTombstones(List<Tombstone> tombstones) {
         return tombstones.size() <= Tombstone.COUNT_MAX
                 && deflate(LedgerExtension.write(new FieldWriter(), tombstones).toBytes()).length
                         <= TOMBSTONE_BYTES_MAX;
@@ -179,34 +181,34 @@ public final class LedgerCodec {
                 count(in),
                 id(in),
                 Intent.Kind.valueOf(in.text()),
-                node(in),
+                readNodeName(in),
                 in.number(),
                 in.text(),
-                selector(in),
+                readSelector(in),
                 content(in),
                 in.list(1, LedgerCodec::content).stream().findFirst(),
-                selector(in),
+                readSelector(in),
                 new Strategy(
                         count(in),
                         count(in),
                         in.flag(),
-                        duration(in),
+                        readDuration(in),
                         in.flag(),
                         in.flag(),
-                        new Strategy.Gate(duration(in), duration(in), count(in), in.flag(), count(in)),
+                        new Strategy.Gate(readDuration(in), readDuration(in), count(in), in.flag(), count(in)),
                         Math.min(count(in), DirectoryHeader.KEEP_VERSIONS_MAX)),
                 Optional.empty());
     }
 
     public static String id(FieldReader in) {
         String id = in.text();
-        if (!ID.matcher(id).matches()) {
+        if (!GENERATION_ID_PATTERN.matcher(id).matches()) {
             throw new IllegalArgumentException("the ID of a generation is malformed");
         }
         return id;
     }
 
-    public static String selector(FieldReader in) {
+    public static String readSelector(FieldReader in) {
         String text = in.text();
         if (!text.isEmpty()) {
             DeployOptions.defaults().withSelector(Selector.parse(text));
@@ -236,7 +238,7 @@ public final class LedgerCodec {
                 in.number(),
                 in.flag(),
                 in.text(),
-                shared(in),
+                readSharedPaths(in),
                 application);
         DirectoryHeader.requireDigest(content.manifest());
         DirectoryHeader.requireDigest(content.digest());
@@ -246,7 +248,7 @@ public final class LedgerCodec {
         return content;
     }
 
-    static List<String> shared(FieldReader in) {
+    static List<String> readSharedPaths(FieldReader in) {
         List<String> paths = in.texts(NAMES_MAX);
         if (!DeployOptions.defaults().withShared(paths).shared().equals(paths)) {
             throw new IllegalArgumentException("the shared paths are malformed");
@@ -282,25 +284,25 @@ public final class LedgerCodec {
 
     private static Progress progress(FieldReader in) {
         return new Progress(
-                new Progress.Turn(count(in), node(in), count(in)),
+                new Progress.Turn(count(in), readNodeName(in), count(in)),
                 Progress.Phase.valueOf(in.text()),
                 count(in),
                 in.flag(),
                 new Waves(
                         count(in),
                         in.list(Waves.SIZES_MAX, LedgerCodec::count),
-                        hashes(in),
+                        readMemberHashes(in),
                         in.flag(),
                         in.flag(),
                         count(in)),
-                targets(in),
+                readTargets(in),
                 in.list(
                         Driver.FAILURES_MAX + 1,
                         one -> new Failure(one.text(), count(one), one.text(), one.texts(FailureOutput.LINES_MAX))),
                 Migration.UNSUPPORTED);
     }
 
-    private static Targets targets(FieldReader in) {
+    private static Targets readTargets(FieldReader in) {
         SortedMap<String, Integer> missed = new TreeMap<>();
         in.list(NAMES_MAX, one -> Map.entry(one.text(), count(one)))
                 .forEach(target -> missed.put(target.getKey(), target.getValue()));
@@ -313,13 +315,13 @@ public final class LedgerCodec {
         return bytes.array();
     }
 
-    public static MemberHashes hashes(FieldReader in) {
+    public static MemberHashes readMemberHashes(FieldReader in) {
         IntBuffer values = ByteBuffer.wrap(in.bytes()).asIntBuffer();
         return new MemberHashes(
                 IntStream.range(0, values.limit()).mapToObj(values::get).toList());
     }
 
-    public static String node(FieldReader in) {
+    public static String readNodeName(FieldReader in) {
         String name = in.text();
         if (!Names.NODE.matcher(name).matches()) {
             throw new IllegalArgumentException("a node name is malformed");
@@ -335,7 +337,7 @@ public final class LedgerCodec {
         return (int) value;
     }
 
-    private static Duration duration(FieldReader in) {
+    private static Duration readDuration(FieldReader in) {
         return Duration.ofMillis(count(in));
     }
 

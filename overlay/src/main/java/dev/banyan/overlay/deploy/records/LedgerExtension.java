@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy.records;
 
 import static dev.banyan.overlay.deploy.records.LedgerCodec.count;
-import static dev.banyan.overlay.deploy.records.LedgerCodec.selector;
+import static dev.banyan.overlay.deploy.records.LedgerCodec.readSelector;
 
 import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.base.digest.FieldWriter;
@@ -25,7 +25,7 @@ import java.util.Map;
  * format number, 2 to 4. Earlier releases of Banyan ignore trailing sections. Malformed input causes an {@link IllegalArgumentException}.
  */
 final class LedgerExtension {
-    private static final int FORMAT = 2;
+    private static final int DETAILS_FORMAT = 2;
     private static final int ATTRIBUTIONS_FORMAT = 3;
     private static final int OPTIONS_FORMAT = 4;
     private static final int OPTIONS_MAX = 64;
@@ -39,7 +39,7 @@ final class LedgerExtension {
                 .flatMap(details -> details.stable().assignments().stream())
                 .distinct()
                 .toList();
-        out.number(FORMAT).list(table, (fields, one) -> {
+        out.number(DETAILS_FORMAT).list(table, (fields, one) -> {
             LedgerCodec.write(fields.text(one.selector()), one.content());
             fields.text(one.fingerprint()).texts(one.except());
         });
@@ -48,22 +48,22 @@ final class LedgerExtension {
         generations.stream()
                 .map(one -> one.intent().attribution())
                 .forEach(by -> out.text(by.subject()).text(by.job()));
-        if (generations.stream().anyMatch(one -> !laterOptions(one).isEmpty())) {
+        if (generations.stream().anyMatch(one -> !namedOptions(one).isEmpty())) {
             out.number(OPTIONS_FORMAT);
             generations.forEach(one -> out.list(
-                    laterOptions(one),
+                    namedOptions(one),
                     (fields, option) -> fields.text(option.getKey()).number(option.getValue())));
         }
     }
 
     /** The rollout options of the strategy that have no field in formats 1 and 2. Format 4 stores them by name. */
-    private static List<Map.Entry<String, Long>> laterOptions(Generation generation) {
+    private static List<Map.Entry<String, Long>> namedOptions(Generation generation) {
         return generation.intent().strategy().extensions().entrySet().stream()
                 .filter(option -> !option.getKey().equals(Strategy.BAKE))
                 .toList();
     }
 
-    private static Generation withLaterOptions(FieldReader in, Generation generation) {
+    private static Generation readNamedOptions(FieldReader in, Generation generation) {
         Intent intent = generation.intent();
         for (Map.Entry<String, Integer> option : in.list(OPTIONS_MAX, one -> Map.entry(one.text(), count(one)))) {
             Intent.Details details = intent.details()
@@ -108,16 +108,16 @@ final class LedgerExtension {
         if (!in.hasMore()) {
             return new LedgerCodec.Entry(group, key, new Ledger(generations), List.of());
         }
-        if (in.number() != FORMAT) {
+        if (in.number() != DETAILS_FORMAT) {
             throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
         }
         List<Assignment> table = in.list(
                 Ledger.GENERATIONS_MAX * StableVersions.SIZE_MAX,
                 one -> new Assignment(
-                        selector(one),
+                        readSelector(one),
                         LedgerCodec.content(one),
                         one.text(),
-                        one.list(Assignment.EXCEPTIONS_MAX, LedgerCodec::selector)));
+                        one.list(Assignment.EXCEPTIONS_MAX, LedgerCodec::readSelector)));
         List<Generation> completed = new ArrayList<>();
         for (Generation one : generations) {
             completed.add(new Generation(
@@ -131,15 +131,15 @@ final class LedgerExtension {
                         count(one),
                         LedgerCodec.id(one),
                         one.flag(),
-                        LedgerCodec.node(one),
+                        LedgerCodec.readNodeName(one),
                         one.number(),
-                        selector(one)));
+                        readSelector(one)));
         if (in.hasMore() && in.number() == ATTRIBUTIONS_FORMAT) {
             completed.replaceAll(one ->
                     new Generation(one.intent().with(new Attribution(in.text(), in.text())), one.progress()));
         }
         if (in.hasMore() && in.number() == OPTIONS_FORMAT) {
-            completed.replaceAll(one -> withLaterOptions(in, one));
+            completed.replaceAll(one -> readNamedOptions(in, one));
         }
         return new LedgerCodec.Entry(group, key, new Ledger(completed), tombstones);
     }
@@ -148,14 +148,14 @@ final class LedgerExtension {
         return intent.with(
                 intent.strategy().withExtension(Strategy.BAKE, count(in)),
                 new Intent.Details(
-                        new StableVersions(in.list(StableVersions.SIZE_MAX, one -> element(table, count(one)))),
+                        new StableVersions(in.list(StableVersions.SIZE_MAX, one -> assignmentAt(table, count(one)))),
                         in.text(),
-                        selector(in),
+                        readSelector(in),
                         in.flag(),
-                        new Sharing(LedgerCodec.shared(in), in.texts(Sharing.PATHS_MAX))));
+                        new Sharing(LedgerCodec.readSharedPaths(in), in.texts(Sharing.PATHS_MAX))));
     }
 
-    private static Assignment element(List<Assignment> table, int index) {
+    private static Assignment assignmentAt(List<Assignment> table, int index) {
         if (index >= table.size()) {
             throw new IllegalArgumentException("the index of a stable version is out of range");
         }

@@ -23,23 +23,24 @@ import java.util.stream.Stream;
 final class LedgerIndex {
     static final String PREFIX = "deploy/";
 
-    record Name(String group, String name) {}
+    record GroupAndName(String group, String name) {}
 
     /** The record in which an author stores a ledger, and the tombstones to be stored with that ledger. */
     record Slot(String key, List<Tombstone> tombstones) {}
 
     /** One ledger that a record contains: either the record's own ledger, or that of one of its tombstones. */
-    private record Part(RecordId id, String environment, Ledger ledger) {}
+    private record RecordedLedger(RecordId id, String environment, Ledger ledger) {}
 
     private final Map<RecordId, LedgerCodec.Entry> entries = new TreeMap<>();
-    private final Map<Name, List<Part>> parts = new HashMap<>();
+    private final Map<GroupAndName, List<RecordedLedger>> ledgersByName = new HashMap<>();
 
     /** A deployment's record key, unless it reuses the record of a removed deployment. Earlier Banyan releases look up only this key. */
-    static String homeKey(String group, DeploymentKey key) {
+    static String preferredKey(String group, DeploymentKey key) {
         return PREFIX + group + "/" + Sha256.hex(key.encoded());
     }
 
-    private static Set<Map.Entry<Name, Part>> partsOf(RecordId id, Optional<LedgerCodec.Entry> record) {
+    private static Set<Map.Entry<GroupAndName, RecordedLedger>> ledgersIn(
+            RecordId id, Optional<LedgerCodec.Entry> record) {
         return record.stream()
                 .flatMap(entry -> Stream.concat(
                         Stream.of(part(id, entry.group(), entry.key(), entry.ledger())),
@@ -47,43 +48,47 @@ final class LedgerIndex {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private static Map.Entry<Name, Part> part(RecordId id, String group, DeploymentKey key, Ledger ledger) {
-        return Map.entry(new Name(group, key.name()), new Part(id, key.environment(), ledger));
+    private static Map.Entry<GroupAndName, RecordedLedger> part(
+            RecordId id, String group, DeploymentKey key, Ledger ledger) {
+        return Map.entry(new GroupAndName(group, key.name()), new RecordedLedger(id, key.environment(), ledger));
     }
 
     /** Replaces or deletes a record, and returns the names whose ledgers may have changed. */
-    synchronized Set<Name> put(RecordId id, Optional<LedgerCodec.Entry> entry) {
-        Set<Map.Entry<Name, Part>> gone =
-                partsOf(id, Optional.ofNullable(entry.isPresent() ? entries.put(id, entry.get()) : entries.remove(id)));
-        Set<Name> changed = new HashSet<>();
-        for (Map.Entry<Name, Part> part : partsOf(id, entry)) {
+    synchronized Set<GroupAndName> put(RecordId id, Optional<LedgerCodec.Entry> entry) {
+        Set<Map.Entry<GroupAndName, RecordedLedger>> gone = ledgersIn(
+                id, Optional.ofNullable(entry.isPresent() ? entries.put(id, entry.get()) : entries.remove(id)));
+        Set<GroupAndName> changed = new HashSet<>();
+        for (Map.Entry<GroupAndName, RecordedLedger> part : ledgersIn(id, entry)) {
             if (!gone.remove(part)) {
-                parts.computeIfAbsent(part.getKey(), name -> new ArrayList<>()).add(part.getValue());
+                ledgersByName
+                        .computeIfAbsent(part.getKey(), name -> new ArrayList<>())
+                        .add(part.getValue());
                 changed.add(part.getKey());
             }
         }
-        for (Map.Entry<Name, Part> part : gone) {
-            parts.computeIfPresent(
+        for (Map.Entry<GroupAndName, RecordedLedger> part : gone) {
+            ledgersByName.computeIfPresent(
                     part.getKey(), (name, all) -> all.remove(part.getValue()) && all.isEmpty() ? null : all);
             changed.add(part.getKey());
         }
         return changed;
     }
 
-    private synchronized List<Part> find(String group, String name) {
-        return List.copyOf(parts.getOrDefault(new Name(group, name), List.of()));
+    private synchronized List<RecordedLedger> ledgersNamed(String group, String name) {
+        return List.copyOf(ledgersByName.getOrDefault(new GroupAndName(group, name), List.of()));
     }
 
     /** The merged ledgers of a name in the selected records, by environment. */
     SortedMap<String, Ledger> ledgers(String group, String name, Predicate<RecordId> records) {
-        return find(group, name).stream()
+        return ledgersNamed(group, name).stream()
                 .filter(part -> records.test(part.id()))
-                .collect(Collectors.toMap(Part::environment, Part::ledger, Ledger::merge, TreeMap::new));
+                .collect(Collectors.toMap(
+                        RecordedLedger::environment, RecordedLedger::ledger, Ledger::merge, TreeMap::new));
     }
 
     /** The last generation in each selected record. */
     List<Generation> heads(String group, DeploymentKey key, Predicate<RecordId> records) {
-        return find(group, key.name()).stream()
+        return ledgersNamed(group, key.name()).stream()
                 .filter(part -> records.test(part.id()) && part.environment().equals(key.environment()))
                 .flatMap(part -> part.ledger().head().stream())
                 .toList();
@@ -91,9 +96,9 @@ final class LedgerIndex {
 
     /** All names, including those of which only a tombstone remains. */
     synchronized List<String> names(String group) {
-        return parts.keySet().stream()
+        return ledgersByName.keySet().stream()
                 .filter(name -> name.group().equals(group))
-                .map(Name::name)
+                .map(GroupAndName::name)
                 .toList();
     }
 
@@ -132,19 +137,19 @@ final class LedgerIndex {
                                             entry.tombstones().stream())
                                     .toList())));
         }
-        if (mayAdd && !own.containsKey(new RecordId(author, homeKey(group, key)))) {
-            return Optional.of(new Slot(homeKey(group, key), List.of()));
+        if (mayAdd && !own.containsKey(new RecordId(author, preferredKey(group, key)))) {
+            return Optional.of(new Slot(preferredKey(group, key), List.of()));
         }
         return reusable.stream()
                 .sorted(Comparator.comparingLong(
                         slot -> slot.tombstones().get(0).createdMillis()))
-                .map(slot -> trimmed(
+                .map(slot -> trimTombstones(
                         slot,
                         one -> isTombstoneNeeded(one, author) || foreign.get().isTombstoneNeeded(one, author)))
                 // If the tombstones still do not fit, drop those that only foreign records need. Otherwise unauthorised
                 // authors could keep all records from being reused.
-                .map(slot -> trimmed(slot, one -> isTombstoneNeeded(one, author)))
-                .filter(slot -> LedgerCodec.fits(slot.tombstones()))
+                .map(slot -> trimTombstones(slot, one -> isTombstoneNeeded(one, author)))
+                .filter(slot -> LedgerCodec.hasRoomForTombstones(slot.tombstones()))
                 .findFirst();
     }
 
@@ -161,9 +166,9 @@ final class LedgerIndex {
     }
 
     /** Drops unneeded tombstones, oldest first, until the rest fit into a record. */
-    private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
+    private static Slot trimTombstones(Slot slot, Predicate<Tombstone> isNeeded) {
         List<Tombstone> kept = new ArrayList<>(slot.tombstones());
-        for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
+        for (int index = kept.size() - 1; index > 0 && !LedgerCodec.hasRoomForTombstones(kept); index--) {
             if (!isNeeded.test(kept.get(index))) {
                 kept.remove(index);
             }

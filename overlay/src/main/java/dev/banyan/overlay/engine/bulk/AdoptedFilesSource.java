@@ -33,38 +33,39 @@ final class AdoptedFilesSource extends InPlaceSource {
 
     private final Alarm renewal;
     private Stage stage = Stage.IDLE;
-    private Runnable afterWork = () -> {};
+    private Runnable pendingFinishAction = () -> {};
 
-    AdoptedFilesSource(TransferParts parts, Recovery recovery) {
+    AdoptedFilesSource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
-        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renew);
+        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
     }
 
     @Override
     public boolean begin(IncomingFile copy) {
         DirectoryCopy directoryCopy =
-                copy.directory().filter(DirectoryCopy::adoptsFiles).orElse(null);
+                copy.directory().filter(DirectoryCopy::mayReuseFiles).orElse(null);
         if (directoryCopy == null || copy.existing().isPresent() || stage != Stage.IDLE) {
             return false;
         }
         stage = Stage.AWAITING_MANIFEST;
-        renew();
+        renewHoldBack();
         directoryCopy.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, directoryCopy)));
         return true;
     }
 
     /** Renews the hold-back periodically, because hashing a large stored file can take longer than the hold-back lasts. */
-    private void renew() {
+    private void renewHoldBack() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
-            holdBackContents();
-            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+            holdBackChunksAfterManifest();
+            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
 
-    private void holdBackContents() {
+    private void holdBackChunksAfterManifest() {
         TransferHeader header = recovery.header();
         long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
-        recovery.holdBack(recovery.lacking((int) ((manifestBytes - 1) / header.chunkBytes()) + 1, header.chunkCount()));
+        recovery.holdBack(
+                recovery.missingChunks((int) ((manifestBytes - 1) / header.chunkBytes()) + 1, header.chunkCount()));
     }
 
     private void adopt(IncomingFile copy, DirectoryCopy directoryCopy) {
@@ -76,57 +77,58 @@ final class AdoptedFilesSource extends InPlaceSource {
                 .run(
                         () -> {
                             try {
-                                return directoryCopy.adoptFiles(copy::requireRoom);
+                                return directoryCopy.reuseStoredFiles(copy::reserveSpace);
                             } catch (IOException e) {
                                 throw StoreException.of("prepare", copy.target(), e);
                             }
                         },
-                        chunks -> afterAdoption(() -> check(chunks)),
+                        chunks -> afterAdoption(() -> verifyAdopted(chunks)),
                         failure -> afterAdoption(() -> fail(failure)));
     }
 
     private void afterAdoption(Runnable next) {
         renewal.cancel();
-        boolean isFinished = stage == Stage.OVER;
+        boolean wasFinishRequested = stage == Stage.OVER;
         stage = Stage.OVER;
-        if (isFinished) {
-            afterWork.run();
+        if (wasFinishRequested) {
+            pendingFinishAction.run();
         } else if (!isCancelled()) {
             next.run();
         }
     }
 
-    private void check(BitSet chunks) {
+    private void verifyAdopted(BitSet chunks) {
         stage = Stage.CHECKING;
-        chunks.and(recovery.lacking(0, recovery.header().chunkCount()));
+        chunks.and(recovery.missingChunks(0, recovery.header().chunkCount()));
         addCandidates(chunks);
         if (!chunks.isEmpty()) {
             int pageCount = recovery.header().pageOf(chunks.length() - 1) + 1;
             IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::queueCandidatesOf);
-            holdBackContents();
-            recovery.callCore((core, now) -> core.pagesWanted(now, pageCount));
+            holdBackChunksAfterManifest();
+            recovery.callCore((core, now) -> core.requestPagesEarly(now, pageCount));
         }
-        checkNext();
+        checkQueuedCandidates();
     }
 
     @Override
-    void checked(int count, BitSet valid) {
+    void onCandidatesChecked(int count, BitSet valid) {
         recovery.found(valid);
     }
 
     @Override
-    void caughtUp() {
+    void onCheckQueueEmpty() {
         if (stage != Stage.CHECKING || awaitsPages()) {
             return;
         }
         stage = Stage.OVER;
-        long bytes = recovery.bytesOf(recovery.lacking(0, recovery.header().chunkCount()));
-        parts.disk().perform(() -> parts.file().open().requireRoom(bytes), recovery::tryNextSource, this::fail);
+        long bytes =
+                recovery.bytesOf(recovery.missingChunks(0, recovery.header().chunkCount()));
+        parts.disk().runAction(() -> parts.file().open().reserveSpace(bytes), recovery::tryNextSource, this::fail);
     }
 
     private void fail(StoreException failure) {
         recovery.holdBack(new BitSet());
-        recovery.failed(failure);
+        recovery.reportStoreFailure(failure);
     }
 
     @Override
@@ -135,7 +137,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         stage = Stage.OVER;
         dropCandidates();
         if (isWorking) {
-            afterWork = action;
+            pendingFinishAction = action;
         } else {
             renewal.cancel();
             action.run();

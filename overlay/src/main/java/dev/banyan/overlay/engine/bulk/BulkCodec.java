@@ -54,16 +54,16 @@ final class BulkCodec {
     static final int INDEX_BYTES = 4;
 
     /** The length of a page's trailer: a CRC32C of all preceding bytes, computed by the source. */
-    static final int PAGE_CHECK_BYTES = 4;
+    static final int PAGE_CHECKSUM_BYTES = 4;
 
     /** The maximum number of indexes in one frame. */
-    static final int REQUEST_MAX = 4096;
+    static final int INDEXES_MAX = 4096;
 
     /**
      * The maximum byte count in a {@link BulkFrame.Grant}, {@link BulkFrame.Stopped} or {@link BulkFrame.End}; far more
      * than a link can ever carry.
      */
-    static final long BYTES_MAX = 1L << 60;
+    static final long BYTE_COUNT_MAX = 1L << 60;
 
     private final TransferHeader header;
 
@@ -71,7 +71,7 @@ final class BulkCodec {
         this.header = header;
     }
 
-    static boolean knows(int type) {
+    static boolean supportsFrameType(int type) {
         return (type >= HAVE && type <= HAVE_LIST) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
     }
 
@@ -88,7 +88,7 @@ final class BulkCodec {
         } catch (IndexOutOfBoundsException e) {
             return new DecodedFrame.Malformed("frame type " + frame.type() + " is truncated: "
                     + frame.payload().readableBytes() + " bytes");
-        } catch (Refused e) {
+        } catch (MalformedFrameException e) {
             return new DecodedFrame.Malformed(String.valueOf(e.getMessage()));
         }
     }
@@ -102,13 +102,13 @@ final class BulkCodec {
         return frame.accept(new Encoder(allocator, compression));
     }
 
-    private DecodedFrame read(int type, ByteBuf in) throws Refused {
+    private DecodedFrame read(int type, ByteBuf in) throws MalformedFrameException {
         return switch (type) {
             case HAVE_MAP -> haveMap(in);
             case HAVE -> have(in);
             case UPSTREAM -> new DecodedFrame.Control(new BulkFrame.Upstream(stripes(in, "upstream")));
-            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(byteCount(in, "stopped")));
-            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(byteCount(in, "grant")));
+            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(readByteCount(in, "stopped")));
+            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(readByteCount(in, "grant")));
             case REQUEST -> new DecodedFrame.Control(new BulkFrame.Request(indexes(in, "request")));
             case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
             case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
@@ -131,76 +131,77 @@ final class BulkCodec {
             case COMPRESSION_QUERY -> new DecodedFrame.CompressionQuery();
             case COMPRESSION_REPLY ->
                 new DecodedFrame.CompressionReply(in.readBoolean() ? CompressionSupport.YES : CompressionSupport.NO);
-            default -> throw new Refused("frame type " + type + " is unknown on a bulk link");
+            default -> throw new MalformedFrameException("frame type " + type + " is unknown on a bulk link");
         };
     }
 
-    private DecodedFrame haveMap(ByteBuf in) throws Refused {
-        Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
-        Bitmap pages = bitmap(in, "pages", header.pageCount());
+    private DecodedFrame haveMap(ByteBuf in) throws MalformedFrameException {
+        Bitmap chunks = readBitmap(in, "chunks", header.chunkCount());
+        Bitmap pages = readBitmap(in, "pages", header.pageCount());
         CompressionSupport compression = CompressionSupport.of(in.readUnsignedByte());
         return new DecodedFrame.Control(new BulkFrame.HaveMap(chunks, pages, in.readBoolean()), compression);
     }
 
-    private DecodedFrame have(ByteBuf in) throws Refused {
+    private DecodedFrame have(ByteBuf in) throws MalformedFrameException {
         int first = index(in, "have", header.chunkCount());
         int last = index(in, "have", header.chunkCount());
         if (first > last) {
-            throw new Refused("invalid have range: chunk " + first + " to " + last);
+            throw new MalformedFrameException("invalid have range: chunk " + first + " to " + last);
         }
         return new DecodedFrame.Control(new BulkFrame.Have(first, last));
     }
 
-    private static StripeSet stripes(ByteBuf in, String label) throws Refused {
+    private static StripeSet stripes(ByteBuf in, String label) throws MalformedFrameException {
         int count = in.readUnsignedByte();
         long stripes = in.readLong();
         try {
             return new StripeSet(count, stripes);
         } catch (IllegalArgumentException e) {
-            throw new Refused(label + ": " + e.getMessage());
+            throw new MalformedFrameException(label + ": " + e.getMessage());
         }
     }
 
-    private List<Integer> indexes(ByteBuf in, String label) throws Refused {
+    private List<Integer> indexes(ByteBuf in, String label) throws MalformedFrameException {
         int count = in.readUnsignedShort();
-        if (count == 0 || count > REQUEST_MAX) {
-            throw new Refused(label + " of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
+        if (count == 0 || count > INDEXES_MAX) {
+            throw new MalformedFrameException(
+                    label + " of " + count + " chunks; the valid range is 1 to " + INDEXES_MAX);
         }
         List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
-        int before = -1;
+        int previous = -1;
         for (int i = 0; i < count; i++) {
             int index = index(in, label, header.chunkCount());
-            if (index <= before) {
-                throw new Refused(label + " is out of order: chunk " + index + " after " + before);
+            if (index <= previous) {
+                throw new MalformedFrameException(label + " is out of order: chunk " + index + " after " + previous);
             }
             indexes.add(index);
-            before = index;
+            previous = index;
         }
         return indexes;
     }
 
-    private static DecodedFrame end(ByteBuf in) throws Refused {
-        long fileBytes = byteCount(in, "end");
+    private static DecodedFrame end(ByteBuf in) throws MalformedFrameException {
+        long fileBytes = readByteCount(in, "end");
         byte[] digest = new byte[Digests.DIGEST_BYTES];
         in.readBytes(digest);
         BulkFrame.End end = new BulkFrame.End(fileBytes, HexFormat.of().formatHex(digest), in.readInt());
         if (!end.isIntact()) {
-            throw new Refused("checksum mismatch in the end-of-stream frame");
+            throw new MalformedFrameException("checksum mismatch in the end-of-stream frame");
         }
         return new DecodedFrame.Control(end);
     }
 
-    private DecodedFrame page(ByteBuf in) throws Refused {
+    private DecodedFrame page(ByteBuf in) throws MalformedFrameException {
         int page = index(in, "page", header.pageCount());
-        int bytes = in.readableBytes() - PAGE_CHECK_BYTES;
-        int expected = header.pageBytes(page) + header.pageSumBytes(page);
+        int bytes = in.readableBytes() - PAGE_CHECKSUM_BYTES;
+        int expected = header.pageBytes(page) + header.pageChecksumBytes(page);
         if (bytes != expected) {
-            throw new Refused("page " + page + " has " + bytes + " instead of " + expected + " bytes");
+            throw new MalformedFrameException("page " + page + " has " + bytes + " instead of " + expected + " bytes");
         }
         int begin = in.readerIndex() - INDEX_BYTES;
         int end = in.readerIndex() + bytes;
-        if (pageCheck(in.nioBuffer(begin, end - begin)) != in.getInt(end)) {
-            throw new Refused("page " + page + " has a checksum mismatch");
+        if (pageChecksum(in.nioBuffer(begin, end - begin)) != in.getInt(end)) {
+            throw new MalformedFrameException("page " + page + " has a checksum mismatch");
         }
         return new DecodedFrame.Page(page, header.pageBytes(page));
     }
@@ -212,61 +213,62 @@ final class BulkCodec {
      *
      * @param frame the encoded page, without its checksum
      */
-    static int pageCheck(ByteBuffer frame) {
+    static int pageChecksum(ByteBuffer frame) {
         CRC32C check = new CRC32C();
         check.update(frame);
         return (int) check.getValue();
     }
 
-    private DecodedFrame chunk(ByteBuf in, boolean compressed) throws Refused {
+    private DecodedFrame chunk(ByteBuf in, boolean compressed) throws MalformedFrameException {
         int index = index(in, "chunk", header.chunkCount());
         int max = header.chunkLength(index);
         int wireBytes = in.readableBytes();
         int bytes = compressed ? in.readInt() : wireBytes;
         if (!header.allowsChunkLength(index, bytes)) {
-            throw new Refused("chunk " + index + " has " + bytes + " instead of " + max + " bytes");
+            throw new MalformedFrameException("chunk " + index + " has " + bytes + " instead of " + max + " bytes");
         }
         if (compressed && (wireBytes >= bytes || !in.isReadable())) {
-            throw new Refused("chunk " + index + " of " + bytes + " bytes is compressed to " + in.readableBytes());
+            throw new MalformedFrameException(
+                    "chunk " + index + " of " + bytes + " bytes is compressed to " + in.readableBytes());
         }
         return new DecodedFrame.Chunk(index, bytes, compressed);
     }
 
-    private static int index(ByteBuf in, String label, int count) throws Refused {
+    private static int index(ByteBuf in, String label, int count) throws MalformedFrameException {
         long index = in.readUnsignedInt();
         if (index >= count) {
-            throw new Refused(label + " index " + index + " is out of range; the count is " + count);
+            throw new MalformedFrameException(label + " index " + index + " is out of range; the count is " + count);
         }
         return (int) index;
     }
 
-    private static long byteCount(ByteBuf in, String label) throws Refused {
+    private static long readByteCount(ByteBuf in, String label) throws MalformedFrameException {
         long bytes = in.readLong();
-        if (bytes < 0 || bytes > BYTES_MAX) {
-            throw new Refused(label + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
+        if (bytes < 0 || bytes > BYTE_COUNT_MAX) {
+            throw new MalformedFrameException(label + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
         }
         return bytes;
     }
 
-    private static Bitmap bitmap(ByteBuf in, String label, int max) throws Refused {
+    private static Bitmap readBitmap(ByteBuf in, String label, int max) throws MalformedFrameException {
         long size = in.readUnsignedInt();
         if (size > max) {
-            throw new Refused("have-map of " + size + " " + label + "; the maximum is " + max);
+            throw new MalformedFrameException("have-map of " + size + " " + label + "; the maximum is " + max);
         }
         byte[] bytes = new byte[Bitmap.bytesFor((int) size)];
         in.readBytes(bytes);
         try {
             return Bitmap.fromBytes((int) size, bytes);
         } catch (IllegalArgumentException e) {
-            throw new Refused("have-map: " + e.getMessage());
+            throw new MalformedFrameException("have-map: " + e.getMessage());
         }
     }
 
     /** Aborts the decoding of an invalid frame. Has no stack trace, because a peer can trigger it often. */
-    private static final class Refused extends Exception {
+    private static final class MalformedFrameException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Refused(String reason) {
+        MalformedFrameException(String reason) {
             super(reason, null, false, false);
         }
     }
@@ -345,8 +347,8 @@ final class BulkCodec {
 
         private ByteBuf indexes(List<Integer> indexes) {
             int count = indexes.size();
-            if (count == 0 || count > REQUEST_MAX) {
-                throw new IllegalArgumentException("a request must have 1 to " + REQUEST_MAX + " indexes: " + count);
+            if (count == 0 || count > INDEXES_MAX) {
+                throw new IllegalArgumentException("a request must have 1 to " + INDEXES_MAX + " indexes: " + count);
             }
             ByteBuf out = allocator.buffer(2 + count * INDEX_BYTES).writeShort(count);
             indexes.forEach(out::writeInt);

@@ -14,7 +14,7 @@ public final class BulkFrameSizes {
     private BulkFrameSizes() {}
 
     /** The payload size of a control frame, in bytes. */
-    public static int control(BulkFrame frame) {
+    public static int controlFrameBytes(BulkFrame frame) {
         ByteBuf payload =
                 BulkCodec.encode(frame, CompressionSupport.UNKNOWN, HEAP).payload();
         int bytes = payload.readableBytes();
@@ -23,12 +23,12 @@ public final class BulkFrameSizes {
     }
 
     /** The payload size of a digest page that has {@code contentBytes} of digests and checksums. */
-    public static int page(int contentBytes) {
-        return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_CHECK_BYTES;
+    public static int pageFrameBytes(int contentBytes) {
+        return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_CHECKSUM_BYTES;
     }
 
     /** The payload size of a chunk with {@code fileBytes} of content. */
-    public static int chunk(int fileBytes) {
+    public static int chunkFrameBytes(int fileBytes) {
         return BulkCodec.INDEX_BYTES + fileBytes;
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BulkLinkPort implements LinkListener {
     /** For a peer in another site: that site, and the rate limiter that all cross-site links of this node share. */
-    record Remote(Site site, Pacer limit) {}
+    record CrossSitePeer(Site site, Pacer limit) {}
 
     /** The approximate memory of a queued control frame, which counts towards {@link BulkLinkPorts#inboxLimitBytes}. */
     private static final int CONTROL_COST_BYTES = 256;
@@ -47,31 +47,31 @@ final class BulkLinkPort implements LinkListener {
 
     private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
 
-    private final BulkLinkPorts links;
+    private final BulkLinkPorts ports;
     private final CoreDriver driver;
     private final EventLoop loop;
     private final boolean sharesLoop;
     private final NodeId peer;
     private final LinkRole role;
-    private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
-    private final ChunkSender.Progress sending = new ChunkSender.Progress();
+    private final Deque<ChunkSender.QueuedChunk> outbox = new ArrayDeque<>();
+    private final ChunkSender.CurrentSend currentSend = new ChunkSender.CurrentSend();
     private final ChunkFragments fragments;
-    private final Optional<Remote> remote;
+    private final Optional<CrossSitePeer> remote;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
     private final AtomicLong inboxBytes = new AtomicLong();
 
     /** The load of the link's event loop; null if the link runs on the transfer's loop. */
-    private @Nullable LoopLoad load;
+    private @Nullable LoopLoad loopLoad;
 
     private int number = -1;
     private @Nullable Link link;
 
-    BulkLinkPort(BulkLinkPorts links, TransferParts parts, NodeId peer, LinkRole role, Optional<Remote> remote) {
+    BulkLinkPort(BulkLinkPorts ports, TransferParts parts, NodeId peer, LinkRole role, Optional<CrossSitePeer> remote) {
         TransferRunner.Wiring wiring = parts.wiring();
         this.remote = remote;
-        this.links = links;
+        this.ports = ports;
         this.driver = parts.driver();
         EventLoopGroup loops = wiring.loop().parent();
         boolean spreads = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
@@ -84,7 +84,8 @@ final class BulkLinkPort implements LinkListener {
         this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
         Stream<Pacer> limits =
                 parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
-        this.pacers = Stream.concat(limits, remote.map(Remote::limit).stream()).toList();
+        this.pacers =
+                Stream.concat(limits, remote.map(CrossSitePeer::limit).stream()).toList();
     }
 
     /**
@@ -103,97 +104,99 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public int weight() {
-        return driver.header().weight();
+        return driver.header().bandwidthWeight();
     }
 
     @Override
     public void opened(Link opened) {
-        load = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
-        driver.execute(() -> links.opened(this, opened));
+        loopLoad = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
+        driver.execute(() -> ports.opened(this, opened));
     }
 
     /** Whether the link runs on a different event loop from the transfer, and that loop is CPU-bound. */
     boolean isCpuBound() {
-        return load != null && load.isCpuBound(System.nanoTime());
+        return loopLoad != null && loopLoad.isCpuBound(System.nanoTime());
     }
 
     @Override
     public void received(Link from, Frame frame) {
-        if (!fragments.concerns(frame)) {
-            receivedWhole(from, frame);
-        } else if (fragments.fits(frame)) {
+        if (!fragments.isPartOfFragmentedChunk(frame)) {
+            onCompleteFrame(from, frame);
+        } else if (fragments.hasRoomFor(frame)) {
             Frame whole = fragments.add(frame);
             if (whole != null) {
-                receivedWhole(from, whole);
+                onCompleteFrame(from, whole);
             }
         } else {
             frame.release();
-            refuse(from, "the fragments of a chunk exceed the chunk size");
+            failAsMalformed(from, "the fragments of a chunk exceed the chunk size");
         }
     }
 
-    private void receivedWhole(Link from, Frame frame) {
-        if (!BulkCodec.knows(frame.type())) {
+    private void onCompleteFrame(Link from, Frame frame) {
+        if (!BulkCodec.supportsFrameType(frame.type())) {
             frame.release();
-            from.ignored();
+            from.countIgnoredMessage();
             return;
         }
-        DecodedFrame incoming = links.codec().decode(frame);
+        DecodedFrame incoming = ports.codec().decode(frame);
         ByteBuf payload = frame.payload();
         incoming.accept(new DecodedFrame.Visitor() {
             @Override
             public void control(DecodedFrame.Control control) {
                 payload.release();
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
-                    compression.stated(control.compression());
+                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.recordPeerSupport(control.compression());
                     acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
-                    links.received(BulkLinkPort.this, control.frame());
+                    ports.receivedControl(BulkLinkPort.this, control.frame());
                 });
             }
 
             @Override
             public void page(DecodedFrame.Page page) {
-                handOver(from, page.bytes(), payload, () -> links.receivedPage(BulkLinkPort.this, page, payload));
+                postToTransferLoop(
+                        from, page.bytes(), payload, () -> ports.receivedPage(BulkLinkPort.this, page, payload));
             }
 
             @Override
             public void compressionQuery() {
                 payload.release();
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> compression.answer(from));
+                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> compression.answerQueryOnce(from));
             }
 
             @Override
             public void compressionReply(DecodedFrame.CompressionReply reply) {
                 payload.release();
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
-                    compression.stated(reply.support());
-                    links.drained(BulkLinkPort.this);
+                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.recordPeerSupport(reply.support());
+                    ports.drained(BulkLinkPort.this);
                 });
             }
 
             @Override
             public void chunk(DecodedFrame.Chunk chunk) {
-                if (chunk.compressed() && compression.own() != CompressionSupport.YES) {
+                if (chunk.compressed() && compression.localSupport() != CompressionSupport.YES) {
                     malformed(
                             new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
                     return;
                 }
-                handOver(from, chunk.bytes(), payload, () -> links.receivedChunk(BulkLinkPort.this, chunk, payload));
+                postToTransferLoop(
+                        from, chunk.bytes(), payload, () -> ports.receivedChunk(BulkLinkPort.this, chunk, payload));
             }
 
             @Override
             public void malformed(DecodedFrame.Malformed malformed) {
                 payload.release();
-                refuse(from, malformed.reason());
+                failAsMalformed(from, malformed.reason());
             }
         });
     }
 
-    private void handOver(Link from, int costBytes, ByteBuf payload, Runnable task) {
+    private void postToTransferLoop(Link from, int costBytes, ByteBuf payload, Runnable task) {
         long waiting = inboxBytes.get() + costBytes;
-        if (waiting > links.inboxLimitBytes()) {
+        if (waiting > ports.inboxLimitBytes()) {
             payload.release();
-            refuse(from, waiting + " unprocessed bytes exceed the credit of the link");
+            failAsMalformed(from, waiting + " unprocessed bytes exceed the credit of the link");
             return;
         }
         inboxBytes.addAndGet(costBytes);
@@ -203,30 +206,30 @@ final class BulkLinkPort implements LinkListener {
         });
     }
 
-    private void refuse(Link from, String reason) {
-        driver.execute(links::countMalformed);
+    private void failAsMalformed(Link from, String reason) {
+        driver.execute(ports::countMalformed);
         from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
     }
 
     @Override
     public void drained(Link from) {
-        driver.executeInThisTurn(() -> links.drained(this));
+        driver.executeInThisTurn(() -> ports.drained(this));
     }
 
     @Override
     public void suspected(Link from) {
-        driver.execute(() -> links.suspected(this, true));
+        driver.execute(() -> ports.suspected(this, true));
     }
 
     @Override
     public void recovered(Link from) {
-        driver.execute(() -> links.suspected(this, false));
+        driver.execute(() -> ports.suspected(this, false));
     }
 
     @Override
     public void closed(LinkEnd end) {
         fragments.close();
-        driver.execute(() -> links.closed(this, end));
+        driver.execute(() -> ports.closed(this, end));
     }
 
     NodeId peer() {
@@ -237,8 +240,8 @@ final class BulkLinkPort implements LinkListener {
         return remote.isPresent();
     }
 
-    Optional<Site> otherSite() {
-        return remote.map(Remote::site);
+    Optional<Site> remoteSite() {
+        return remote.map(CrossSitePeer::site);
     }
 
     CompressionHandshake compression() {
@@ -269,7 +272,7 @@ final class BulkLinkPort implements LinkListener {
         return link;
     }
 
-    void open(int newNumber, Link opened) {
+    void markOpened(int newNumber, Link opened) {
         number = newNumber;
         link = opened;
     }
@@ -278,12 +281,12 @@ final class BulkLinkPort implements LinkListener {
      * Returns the outgoing chunks that wait to be read from disk or for the link to become writable, in sending order.
      * The core bounds their number.
      */
-    Deque<ChunkSender.Outgoing> outbox() {
+    Deque<ChunkSender.QueuedChunk> outbox() {
         return outbox;
     }
 
-    ChunkSender.Progress sending() {
-        return sending;
+    ChunkSender.CurrentSend currentSend() {
+        return currentSend;
     }
 
     boolean acceptsFragments() {

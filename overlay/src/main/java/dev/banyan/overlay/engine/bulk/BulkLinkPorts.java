@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * event loop, except where noted.
  */
 final class BulkLinkPorts {
-    private static final String ENDED = "the transfer has ended on this node";
+    private static final String ENDED_REASON = "the transfer has ended on this node";
 
     private final TransferParts parts;
     private final CoreDriver driver;
@@ -43,7 +43,7 @@ final class BulkLinkPorts {
     }
 
     /** Creates the listener for one link. May be called on any thread. */
-    BulkLinkPort newPort(NodeId peer, LinkRole role, Optional<BulkLinkPort.Remote> remote) {
+    BulkLinkPort newPort(NodeId peer, LinkRole role, Optional<BulkLinkPort.CrossSitePeer> remote) {
         return new BulkLinkPort(this, parts, peer, role, remote);
     }
 
@@ -72,19 +72,20 @@ final class BulkLinkPorts {
 
     void opened(BulkLinkPort port, Link link) {
         if (driver.isOver()) {
-            link.close(ENDED);
+            link.close(ENDED_REASON);
             return;
         }
-        port.open(++lastLinkNumber, link);
+        port.markOpened(++lastLinkNumber, link);
         ports.put(port.number(), port);
         parts.wiring().listener().linkOpened(port.peer());
-        driver.handle((core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role(), port.isRemote()));
+        driver.handleInput(
+                (core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role(), port.isRemote()));
     }
 
     void closed(BulkLinkPort port, LinkEnd end) {
         sender.dropAll(port);
         if (ports.remove(port.number()) != null) {
-            driver.handle((core, now) -> core.linkClosed(now, port.number()));
+            driver.handleInput((core, now) -> core.linkClosed(now, port.number()));
         }
         if (!driver.isOver()) {
             parts.wiring().listener().linkClosed(port.peer(), end, port.link() != null);
@@ -93,20 +94,20 @@ final class BulkLinkPorts {
 
     void suspected(BulkLinkPort port, boolean suspected) {
         if (ports.containsKey(port.number())) {
-            driver.handle((core, now) -> core.linkSuspected(now, port.number(), suspected));
+            driver.handleInput((core, now) -> core.linkSuspected(now, port.number(), suspected));
         }
     }
 
     void drained(BulkLinkPort port) {
-        sender.pump(port);
+        sender.sendWhileWritable(port);
     }
 
-    void received(BulkLinkPort port, BulkFrame frame) {
+    void receivedControl(BulkLinkPort port, BulkFrame frame) {
         TransferCore.Call call = (core, now) -> core.frameReceived(now, port.number(), frame);
         if (frame.isFrequent()) {
-            driver.batch(call);
+            driver.handleInBatch(call);
         } else {
-            driver.handle(call);
+            driver.handleInput(call);
         }
     }
 
@@ -116,7 +117,7 @@ final class BulkLinkPorts {
             return;
         }
         long handle = intake.hold(payload, false);
-        driver.handle((core, now) -> core.pageReceived(now, port.number(), page.page(), page.bytes(), handle));
+        driver.handleInput((core, now) -> core.pageReceived(now, port.number(), page.page(), page.bytes(), handle));
     }
 
     void receivedChunk(BulkLinkPort port, DecodedFrame.Chunk chunk, ByteBuf payload) {
@@ -125,14 +126,14 @@ final class BulkLinkPorts {
             return;
         }
         int wireBytes = payload.readableBytes() - BulkCodec.INDEX_BYTES;
-        parts.meter().received(port, wireBytes);
+        parts.meter().countReceived(port, wireBytes);
         long handle = intake.hold(payload, chunk.compressed());
-        driver.batch(
+        driver.handleInBatch(
                 (core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), wireBytes, handle));
     }
 
     void countMalformed() {
-        parts.meter().malformed();
+        parts.meter().countMalformedFrame();
     }
 
     void close(TransferEffect.CloseLink effect) {
@@ -149,7 +150,7 @@ final class BulkLinkPorts {
     }
 
     /** Closes the links to a peer. The core is notified when each has closed. */
-    void closeTo(NodeId peer, String reason) {
+    void closeLinksTo(NodeId peer, String reason) {
         ports.values().stream()
                 .filter(port -> port.peer().equals(peer))
                 .toList()
@@ -162,7 +163,7 @@ final class BulkLinkPorts {
         ports.clear();
         for (BulkLinkPort port : open) {
             sender.dropAll(port);
-            closeLink(port, ENDED);
+            closeLink(port, ENDED_REASON);
         }
     }
 

@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param resumeKeep how long a partial copy is kept for resumption after a restart or by a later transfer of the file;
  *     0 to keep none
  * @param checkAtOnceBytes chunks up to this size are verified on the event loop that receives them, see {@link
- *     #checksAtOnce}
+ *     #verifiesOnEventLoop}
  * @param writeTogetherBytes the size of the batches in which chunks that were verified on the event loop are written
  * @param writeWithin the maximum time that a chunk waits for its batch to fill
  * @param receiveOwners whether this node applies the file owners that the sender of a directory specifies
@@ -35,9 +35,9 @@ public record BulkSettings(
         boolean receiveOwners,
         PatchMode patch) {
     /** A file counts as small if its size is less than {@link #checkAtOnceBytes} times this number, which comes to 80 MiB. */
-    private static final long SMALL_FILE_CHUNKS = 1280;
+    private static final long SMALL_FILE_SIZE_FACTOR = 1280;
 
-    private static final int SMALL_FILE_CHUNK_FACTOR = 4;
+    private static final int SMALL_FILE_CHUNK_LIMIT_FACTOR = 4;
 
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(250);
     private static final int INBOX_BYTES = 64 << 20;
@@ -52,8 +52,8 @@ public record BulkSettings(
                 section.bytesBetween(0, 64L << 30, "hot-bytes"),
                 SNAPSHOT_INTERVAL,
                 INBOX_BYTES,
-                section.bitRate(0, BitRate.HIGHEST, "source-limit"),
-                section.bitRate(0, BitRate.HIGHEST, "cross-site-limit"),
+                section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "source-limit"),
+                section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "cross-site-limit"),
                 section.duration("resume-keep"),
                 CHECK_AT_ONCE_BYTES,
                 WRITE_TOGETHER_BYTES,
@@ -64,13 +64,13 @@ public record BulkSettings(
 
     /**
      * Whether the chunks of a file are verified on the event loop, instead of on the pool of disk threads. That applies
-     * to chunks of up to {@link #checkAtOnceBytes}. For a {@linkplain #SMALL_FILE_CHUNKS small file}, the limit is four
+     * to chunks of up to {@link #checkAtOnceBytes}. For a {@linkplain #SMALL_FILE_SIZE_FACTOR small file}, the limit is four
      * times as high. That limit includes the 256 KiB chunks that senders use for a small group on a LAN. The
      * pool's parallelism would gain little for a small file, and the hand-offs between threads cost a newly started
      * node a tenth of its CPU time.
      */
-    boolean checksAtOnce(long fileBytes, int chunkBytes) {
-        boolean isSmallFile = fileBytes < SMALL_FILE_CHUNKS * checkAtOnceBytes;
-        return chunkBytes <= (isSmallFile ? SMALL_FILE_CHUNK_FACTOR : 1) * checkAtOnceBytes;
+    boolean verifiesOnEventLoop(long fileBytes, int chunkBytes) {
+        boolean isSmallFile = fileBytes < SMALL_FILE_SIZE_FACTOR * checkAtOnceBytes;
+        return chunkBytes <= (isSmallFile ? SMALL_FILE_CHUNK_LIMIT_FACTOR : 1) * checkAtOnceBytes;
     }
 }

@@ -18,22 +18,22 @@ final class ChunkCompression {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkCompression.class);
     private static final int HEADER_BYTES = BulkCodec.INDEX_BYTES + Integer.BYTES;
 
-    /** A chunk is sent uncompressed unless compression saves at least {@code 1 / SAVING_PARTS} of its size. */
-    private static final int SAVING_PARTS = 16;
+    /** A chunk is sent uncompressed unless compression saves at least {@code 1 / MIN_SAVING_DIVISOR} of its size. */
+    private static final int MIN_SAVING_DIVISOR = 16;
 
     private static volatile CompressionSupport support = CompressionSupport.UNKNOWN;
 
     private ChunkCompression() {}
 
     /**
-     * Whether the zstd library works in this process; {@link CompressionSupport#UNKNOWN} until {@link #load} has run.
+     * Whether the zstd library works in this process; {@link CompressionSupport#UNKNOWN} until {@link #loadLibrary} has run.
      */
     static CompressionSupport support() {
         return support;
     }
 
     /** Loads the zstd library, and returns whether it works. Only the first call loads it, and that call blocks. */
-    static synchronized CompressionSupport load() {
+    static synchronized CompressionSupport loadLibrary() {
         if (support == CompressionSupport.UNKNOWN) {
             try {
                 NativeLibraries.load("ZstdTempFolder", ZstdLibrary::load);
@@ -53,17 +53,17 @@ final class ChunkCompression {
      * Compresses a chunk frame into a new buffer; empty if too little is saved or the library does not work. May block.
      */
     static Optional<ByteBuf> compress(ByteBuf frame, ByteBufAllocator allocator) {
-        if (load() == CompressionSupport.NO) {
+        if (loadLibrary() == CompressionSupport.NO) {
             return Optional.empty();
         }
         int plainBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
-        ByteBuf scratch = allocator.directBuffer(ZstdLibrary.bound(plainBytes));
+        ByteBuf scratch = allocator.directBuffer(ZstdLibrary.maxCompressedBytes(plainBytes));
         try {
-            int bytes = withContiguous(
+            int bytes = withContiguousDirectBuffer(
                     TransferFile.content(frame),
                     allocator,
                     plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity())));
-            if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / SAVING_PARTS) {
+            if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / MIN_SAVING_DIVISOR) {
                 return Optional.empty();
             }
             return Optional.of(allocator
@@ -93,13 +93,14 @@ final class ChunkCompression {
      * length.
      */
     static boolean decompress(ByteBuf compressed, ByteBuf plain) {
-        return withContiguous(
+        return withContiguousDirectBuffer(
                 compressed.slice().skipBytes(HEADER_BYTES),
                 plain.alloc(),
                 data -> ZstdLibrary.decompress(data, TransferFile.content(plain).nioBuffer()));
     }
 
-    private static <T> T withContiguous(ByteBuf bytes, ByteBufAllocator allocator, Function<ByteBuffer, T> use) {
+    private static <T> T withContiguousDirectBuffer(
+            ByteBuf bytes, ByteBufAllocator allocator, Function<ByteBuffer, T> use) {
         if (bytes.isDirect() && bytes.nioBufferCount() == 1) {
             return use.apply(bytes.nioBuffer());
         }

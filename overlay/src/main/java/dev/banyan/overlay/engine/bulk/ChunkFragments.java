@@ -23,18 +23,18 @@ final class ChunkFragments {
     }
 
     /** Whether the frame is a fragment, or is the chunk frame that completes the fragments received so far. */
-    boolean concerns(Frame frame) {
+    boolean isPartOfFragmentedChunk(Frame frame) {
         return frame.type() == BulkCodec.FRAGMENT
                 || (partial != null && (frame.type() == BulkCodec.CHUNK || frame.type() == BulkCodec.COMPRESSED_CHUNK));
     }
 
     /** Whether the chunk stays within the transfer's chunk size if this frame is added. */
-    boolean fits(Frame frame) {
+    boolean hasRoomFor(Frame frame) {
         return frame.payload().readableBytes() <= (partial == null ? frameBytesMax : partial.maxWritableBytes());
     }
 
     /**
-     * Consumes a frame that {@link #fits}. Returns the whole chunk frame, which the caller releases, or null if more is
+     * Consumes a frame that {@link #hasRoomFor}. Returns the whole chunk frame, which the caller releases, or null if more is
      * to come.
      */
     @Nullable

@@ -19,37 +19,38 @@ final class ChunkIntake {
     private final TransferHeader header;
     private final DiskQueue disk;
     private final ChunkWrites writes;
-    private final BooleanSupplier moreToCome;
+    private final BooleanSupplier expectsMoreChunks;
     private final ChunkMemory memory;
     private final Pages pages;
     private final TransferMeter meter;
     private final LongSupplier nanoClock;
-    private final Consumer<TransferCore.Call> calls;
+    private final Consumer<TransferCore.Call> coreInputs;
     private final boolean verifiesOnEventLoop;
     private final ByteBufAllocator allocator;
-    private final Map<Long, Payload> received = new HashMap<>();
+    private final Map<Long, Payload> payloadsByHandle = new HashMap<>();
     private long lastHandle;
 
     private record Payload(ByteBuf frame, boolean compressed) {}
 
-    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome) {
+    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier expectsMoreChunks) {
         this.header = parts.driver().header();
         this.disk = parts.disk();
         this.writes = writes;
-        this.moreToCome = moreToCome;
+        this.expectsMoreChunks = expectsMoreChunks;
         this.memory = parts.memory();
         this.pages = parts.pages();
         this.meter = parts.meter();
         this.nanoClock = parts.wiring().nanoClock();
         this.allocator = parts.wiring().allocator();
-        this.calls = parts.driver()::batch;
-        this.verifiesOnEventLoop = parts.wiring().settings().checksAtOnce(header.fileBytes(), header.chunkBytes());
+        this.coreInputs = parts.driver()::handleInBatch;
+        this.verifiesOnEventLoop =
+                parts.wiring().settings().verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
     }
 
     /** Takes ownership of a received payload, and returns the handle by which the core refers to it. */
     long hold(ByteBuf payload, boolean compressed) {
         lastHandle++;
-        received.put(lastHandle, new Payload(payload, compressed));
+        payloadsByHandle.put(lastHandle, new Payload(payload, compressed));
         return lastHandle;
     }
 
@@ -62,7 +63,7 @@ final class ChunkIntake {
     void keepPage(int page, long handle) {
         ByteBuf frame = take(handle).frame();
         try {
-            pages.keep(page, frame);
+            pages.hold(page, frame);
         } finally {
             frame.release();
         }
@@ -79,8 +80,8 @@ final class ChunkIntake {
         ByteBuf frame =
                 payload.compressed() ? ChunkCompression.allocatePlain(wireFrame, allocator) : wireFrame.retain();
         memory.hold(index, frame);
-        Pages.ChunkCheck digest = pages.checkOf(index);
-        Pages.ChunkCheck check = payload.compressed()
+        Pages.ChunkVerifier digest = pages.verifierOf(index);
+        Pages.ChunkVerifier check = payload.compressed()
                 ? plain -> ChunkCompression.decompress(wireFrame, plain) && digest.matches(plain)
                 : digest;
         if (!verifiesOnEventLoop) {
@@ -90,15 +91,15 @@ final class ChunkIntake {
         try {
             boolean isValid = check.matches(frame);
             if (isValid && store) {
-                writes.add(index, frame.retain(), !moreToCome.getAsBoolean());
+                writes.add(index, frame.retain(), !expectsMoreChunks.getAsBoolean());
             }
-            checked(index, payload, frame, isValid);
+            onVerificationResult(index, payload, frame, isValid);
         } finally {
             wireFrame.release();
         }
     }
 
-    private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
+    private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkVerifier check, boolean store) {
         disk.run(
                 () -> check.matches(shared),
                 isValid -> {
@@ -106,7 +107,7 @@ final class ChunkIntake {
                         if (isValid && store) {
                             writes.add(index, shared.retain(), true);
                         }
-                        checked(index, payload, shared, isValid);
+                        onVerificationResult(index, payload, shared, isValid);
                     } finally {
                         shared.release();
                         payload.frame().release();
@@ -121,30 +122,32 @@ final class ChunkIntake {
                 });
     }
 
-    private void checked(int index, Payload payload, ByteBuf frame, boolean isValid) {
+    private void onVerificationResult(int index, Payload payload, ByteBuf frame, boolean isValid) {
         if (isValid) {
-            memory.hot.put(index, frame);
+            memory.cache.put(index, frame);
             if (payload.compressed()) {
-                memory.hot.putCompressed(index, payload.frame());
+                memory.cache.putCompressed(index, payload.frame());
                 meter.savings()
-                        .compressed(frame.readableBytes() - payload.frame().readableBytes());
+                        .countCompressionSaving(
+                                frame.readableBytes() - payload.frame().readableBytes());
             }
-            meter.verified(nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
-            calls.accept((core, now) -> core.chunkVerified(now, index));
+            meter.countVerifiedChunk(
+                    nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
+            coreInputs.accept((core, now) -> core.chunkVerified(now, index));
         } else {
             memory.release(index);
-            calls.accept((core, now) -> core.chunkRejected(now, index));
+            coreInputs.accept((core, now) -> core.chunkRejected(now, index));
         }
     }
 
     /** Releases all payloads on which the core has not yet decided. */
     void close() {
-        received.values().forEach(payload -> payload.frame().release());
-        received.clear();
+        payloadsByHandle.values().forEach(payload -> payload.frame().release());
+        payloadsByHandle.clear();
     }
 
     private Payload take(long handle) {
-        Payload payload = received.remove(handle);
+        Payload payload = payloadsByHandle.remove(handle);
         if (payload == null) {
             throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not in memory");
         }

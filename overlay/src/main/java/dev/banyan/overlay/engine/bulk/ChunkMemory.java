@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkMemory {
     private final Map<Integer, ByteBuf> held = new HashMap<>();
-    final HotChunks hot;
+    final HotChunks cache;
 
     ChunkMemory(HotBudget budget, IntPredicate isNeededByNeighbour) {
-        hot = new HotChunks(budget, isNeededByNeighbour);
+        cache = new HotChunks(budget, isNeededByNeighbour);
     }
 
     /** Takes over the caller's reference to a chunk that is to be verified. */
     void hold(int index, ByteBuf frame) {
-        ByteBuf before = held.put(index, frame);
-        if (before != null) {
-            before.release();
+        ByteBuf previous = held.put(index, frame);
+        if (previous != null) {
+            previous.release();
             throw new IllegalStateException("chunk " + index + " is already in memory");
         }
     }
@@ -39,12 +39,12 @@ final class ChunkMemory {
     @Nullable
     ByteBuf find(int index) {
         ByteBuf frame = held.get(index);
-        return frame != null ? frame : hot.get(index);
+        return frame != null ? frame : cache.get(index);
     }
 
     void close() {
         held.values().forEach(ByteBuf::release);
         held.clear();
-        hot.close();
+        cache.close();
     }
 }

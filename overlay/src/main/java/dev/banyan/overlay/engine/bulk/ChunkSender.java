@@ -30,9 +30,9 @@ final class ChunkSender {
     private final DiskQueue disk;
     private final ChunkMemory memory;
     private final TransferMeter meter;
-    private final Consumer<TransferCore.Call> calls;
-    private final Map<Integer, List<Outgoing>> reading = new HashMap<>();
-    private final Map<Integer, List<Outgoing>> compressing = new HashMap<>();
+    private final Consumer<TransferCore.Call> coreInputs;
+    private final Map<Integer, List<QueuedChunk>> awaitingRead = new HashMap<>();
+    private final Map<Integer, List<QueuedChunk>> awaitingCompression = new HashMap<>();
 
     ChunkSender(TransferParts parts) {
         this.wiring = parts.wiring();
@@ -41,23 +41,23 @@ final class ChunkSender {
         this.disk = parts.disk();
         this.memory = parts.memory();
         this.meter = parts.meter();
-        this.calls = parts.driver()::batch;
+        this.coreInputs = parts.driver()::handleInBatch;
     }
 
     /** The state of the chunk that a link is currently sending. */
-    static final class Progress {
+    static final class CurrentSend {
         /** The bytes of the chunk that have not yet been passed to the link. */
-        private @Nullable ByteBuf rest;
+        private @Nullable ByteBuf unsent;
 
         /** Reports the chunk's completion to the core; null while the link sends no chunk. */
-        private TransferCore.@Nullable Call done;
+        private TransferCore.@Nullable Call completionReport;
 
         private int frameType;
         private long beganNanos;
-        private boolean slow = true;
+        private boolean isLinkSlow = true;
     }
 
-    static final class Outgoing {
+    static final class QueuedChunk {
         private final BulkLinkPort port;
         private final int index;
         private @Nullable ByteBuf frame;
@@ -66,7 +66,7 @@ final class ChunkSender {
         private boolean awaitsCompression;
         private boolean dropped;
 
-        private Outgoing(BulkLinkPort port, int index) {
+        private QueuedChunk(BulkLinkPort port, int index) {
             this.port = port;
             this.index = index;
         }
@@ -86,18 +86,18 @@ final class ChunkSender {
 
     /** Queues a chunk, which is sent once its bytes are in memory and the link is writable. */
     void send(BulkLinkPort port, int index) {
-        Outgoing outgoing = new Outgoing(port, index);
+        QueuedChunk outgoing = new QueuedChunk(port, index);
         port.outbox().add(outgoing);
         ByteBuf frame = memory.find(index);
         if (frame != null) {
             outgoing.frame = frame.retain();
-            pump(port);
+            sendWhileWritable(port);
         } else {
             read(outgoing);
         }
     }
 
-    void pump(BulkLinkPort port) {
+    void sendWhileWritable(BulkLinkPort port) {
         Link link = port.link();
         if (link == null) {
             return;
@@ -105,58 +105,60 @@ final class ChunkSender {
         if (port.compression().isPossible()) {
             port.outbox().forEach(this::considerCompression);
         }
-        Outgoing next = port.outbox().peek();
-        while (finishCurrent(port, link) && next != null && next.frame != null && !next.awaitsCompression) {
-            if (next.compressed != null && port.compression().peer() == CompressionSupport.UNKNOWN) {
-                port.compression().ask(link);
+        QueuedChunk next = port.outbox().peek();
+        while (continueCurrentSend(port, link) && next != null && next.frame != null && !next.awaitsCompression) {
+            if (next.compressed != null && port.compression().peerSupport() == CompressionSupport.UNKNOWN) {
+                port.compression().sendQueryOnce(link);
                 break;
             }
-            begin(next, next.frame);
+            beginSend(next, next.frame);
             next = port.outbox().peek();
         }
-        policy.linkFull(
+        policy.setLinkFull(
                 wiring.nanoClock().getAsLong(),
                 port.number(),
-                (next != null || port.sending().done != null) && !link.writable());
+                (next != null || port.currentSend().completionReport != null) && !link.writable());
     }
 
     /** Continues the link's current chunk, and returns whether the link can take another. */
-    private boolean finishCurrent(BulkLinkPort port, Link link) {
-        Progress current = port.sending();
-        while (current.rest != null && link.writable()) {
-            ByteBuf rest = current.rest;
-            if (current.slow && port.acceptsFragments() && rest.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
-                link.send(BulkCodec.FRAGMENT, rest.readSlice(ChunkFragments.FRAGMENT_BYTES));
+    private boolean continueCurrentSend(BulkLinkPort port, Link link) {
+        CurrentSend current = port.currentSend();
+        while (current.unsent != null && link.writable()) {
+            ByteBuf unsent = current.unsent;
+            if (current.isLinkSlow
+                    && port.acceptsFragments()
+                    && unsent.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
+                link.send(BulkCodec.FRAGMENT, unsent.readSlice(ChunkFragments.FRAGMENT_BYTES));
             } else {
-                current.rest = null;
-                link.send(current.frameType, rest);
-                rest.release();
+                current.unsent = null;
+                link.send(current.frameType, unsent);
+                unsent.release();
             }
         }
-        TransferCore.Call done = current.done;
-        if (done != null && current.rest == null && link.writable()) {
-            current.done = null;
-            current.slow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
-            calls.accept(done);
+        TransferCore.Call completionReport = current.completionReport;
+        if (completionReport != null && current.unsent == null && link.writable()) {
+            current.completionReport = null;
+            current.isLinkSlow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
+            coreInputs.accept(completionReport);
         }
-        return current.done == null && link.writable();
+        return current.completionReport == null && link.writable();
     }
 
-    private void begin(Outgoing first, ByteBuf plain) {
+    private void beginSend(QueuedChunk first, ByteBuf plain) {
         BulkLinkPort port = first.port;
         port.outbox().remove();
         ByteBuf compressed = port.compression().isPossible() ? first.compressed : null;
         ByteBuf frame = compressed == null ? plain : compressed;
         int wireBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
-        Progress current = port.sending();
+        CurrentSend current = port.currentSend();
         current.frameType = compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK;
-        current.rest = frame.retainedSlice();
+        current.unsent = frame.retainedSlice();
         current.beganNanos = wiring.nanoClock().getAsLong();
-        meter.sent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
-        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
-        policy.sent(wireBytes);
+        meter.countSent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
+        policy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        policy.recordSent(wireBytes);
         first.drop();
-        current.done = (core, now) -> compressed == null
+        current.completionReport = (core, now) -> compressed == null
                 ? core.sendDone(now, port.number(), first.index)
                 : core.compressedSendDone(now, port.number(), first.index, wireBytes, policy.areLinksSlow());
     }
@@ -165,30 +167,30 @@ final class ChunkSender {
      * Decides whether to compress a queued chunk. If compression is not worthwhile yet, the decision stays open while
      * the chunk waits, because its link may turn out to be the bottleneck.
      */
-    private void considerCompression(Outgoing outgoing) {
+    private void considerCompression(QueuedChunk outgoing) {
         ByteBuf plain = outgoing.frame;
         if (plain == null || outgoing.compressionDecided) {
             return;
         }
-        ByteBuf cached = memory.hot.getCompressed(outgoing.index);
+        ByteBuf cached = memory.cache.getCompressed(outgoing.index);
         if (cached != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = cached.retain();
-        } else if (policy.paysOn(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
+        } else if (policy.isWorthCompressing(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
             outgoing.compressionDecided = true;
             compress(outgoing, plain);
         }
     }
 
-    private void compress(Outgoing outgoing, ByteBuf plain) {
+    private void compress(QueuedChunk outgoing, ByteBuf plain) {
         int index = outgoing.index;
-        List<Outgoing> waiting = compressing.get(index);
+        List<QueuedChunk> waiting = awaitingCompression.get(index);
         if (waiting != null) {
             outgoing.awaitsCompression = true;
             waiting.add(outgoing);
-        } else if (policy.attemptsNext()) {
+        } else if (policy.tryAcquireAttempt()) {
             outgoing.awaitsCompression = true;
-            compressing.put(index, new ArrayList<>(List.of(outgoing)));
+            awaitingCompression.put(index, new ArrayList<>(List.of(outgoing)));
             ByteBuf shared = plain.retainedSlice();
             disk.run(
                     () -> ChunkCompression.compress(shared, wiring.allocator()),
@@ -198,64 +200,64 @@ final class ChunkSender {
     }
 
     private void compressDone(int index, ByteBuf plain, Optional<ByteBuf> result) {
-        policy.attempted(plain.readableBytes(), result.isPresent());
+        policy.recordAttempt(plain.readableBytes(), result.isPresent());
         plain.release();
-        List<Outgoing> waiting = takeWaiting(compressing, index);
+        List<QueuedChunk> waiting = takeWaiting(awaitingCompression, index);
         result.ifPresent(frame -> {
-            memory.hot.putCompressed(index, frame);
+            memory.cache.putCompressed(index, frame);
             waiting.forEach(outgoing -> outgoing.compressed = frame.retain());
             frame.release();
         });
         waiting.forEach(outgoing -> outgoing.awaitsCompression = false);
-        waiting.forEach(outgoing -> pump(outgoing.port));
+        waiting.forEach(outgoing -> sendWhileWritable(outgoing.port));
     }
 
     /** Releases the queued and partly sent chunks of a closed link. */
     void dropAll(BulkLinkPort port) {
-        port.outbox().forEach(Outgoing::drop);
+        port.outbox().forEach(QueuedChunk::drop);
         port.outbox().clear();
-        Progress current = port.sending();
-        if (current.rest != null) {
-            current.rest.release();
-            current.rest = null;
+        CurrentSend current = port.currentSend();
+        if (current.unsent != null) {
+            current.unsent.release();
+            current.unsent = null;
         }
-        current.done = null;
-        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        current.completionReport = null;
+        policy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
     }
 
-    private void read(Outgoing outgoing) {
+    private void read(QueuedChunk outgoing) {
         int index = outgoing.index;
-        List<Outgoing> waiting = reading.get(index);
+        List<QueuedChunk> waiting = awaitingRead.get(index);
         if (waiting != null) {
             waiting.add(outgoing);
             return;
         }
-        reading.put(index, new ArrayList<>(List.of(outgoing)));
+        awaitingRead.put(index, new ArrayList<>(List.of(outgoing)));
         disk.run(() -> file.read(index), frame -> readDone(index, frame), e -> readFailed(index, e.getMessage()));
     }
 
     private void readDone(int index, ByteBuf frame) {
         try {
-            memory.hot.put(index, frame);
-            List<Outgoing> waiting = takeWaiting(reading, index);
+            memory.cache.put(index, frame);
+            List<QueuedChunk> waiting = takeWaiting(awaitingRead, index);
             waiting.forEach(outgoing -> outgoing.frame = frame.retain());
-            waiting.forEach(outgoing -> pump(outgoing.port));
+            waiting.forEach(outgoing -> sendWhileWritable(outgoing.port));
         } finally {
             frame.release();
         }
     }
 
     private void readFailed(int index, @Nullable String reason) {
-        for (Outgoing outgoing : takeWaiting(reading, index)) {
+        for (QueuedChunk outgoing : takeWaiting(awaitingRead, index)) {
             outgoing.port.outbox().remove(outgoing);
             int link = outgoing.port.number();
-            calls.accept((core, now) -> core.sendFailed(now, link, index, String.valueOf(reason)));
-            pump(outgoing.port);
+            coreInputs.accept((core, now) -> core.sendFailed(now, link, index, String.valueOf(reason)));
+            sendWhileWritable(outgoing.port);
         }
     }
 
-    private static List<Outgoing> takeWaiting(Map<Integer, List<Outgoing>> tasks, int index) {
-        List<Outgoing> waiting = tasks.remove(index);
+    private static List<QueuedChunk> takeWaiting(Map<Integer, List<QueuedChunk>> tasks, int index) {
+        List<QueuedChunk> waiting = tasks.remove(index);
         if (waiting == null) {
             throw new IllegalStateException("no link is waiting for chunk " + index);
         }

@@ -4,15 +4,15 @@ import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
 
 /**
  * Supplies chunks of an incoming transfer from local data, such as an earlier version of the file, so that peers need
- * not send them. {@link Recovery} tries its sources one after another; the time in which a source is active is its
+ * not send them. {@link LocalRecovery} tries its sources one after another; the time in which a source is active is its
  * <em>turn</em>.
  *
- * <p>During its turn, a source holds back the chunks that it may have, which keeps peers from sending them ({@link Recovery#holdBack}).
- * It verifies each chunk against its digest, stores it and reports it ({@link Recovery#found}). If chunks are left for the next source,
- * the source calls {@link Recovery#tryNextSource} once.
+ * <p>During its turn, a source holds back the chunks that it may have, which keeps peers from sending them ({@link LocalRecovery#holdBack}).
+ * It verifies each chunk against its digest, stores it and reports it ({@link LocalRecovery#found}). If chunks are left for the next source,
+ * the source calls {@link LocalRecovery#tryNextSource} once.
  *
  * <p>All methods are called on the transfer's event loop and must not block. All methods except {@link #begin} may also
- * be called outside the source's turn, and re-entrantly while the source is calling {@link Recovery}.
+ * be called outside the source's turn, and re-entrantly while the source is calling {@link LocalRecovery}.
  */
 interface ChunkSource {
     /**
@@ -25,8 +25,8 @@ interface ChunkSource {
 
     void pageArrived(int page);
 
-    /** Called when the sender has reached the end of its piped input. {@link Recovery#header} then has the final length. */
-    default void streamEnded() {}
+    /** Called when the sender has reached the end of its piped input. {@link LocalRecovery#header} then has the final length. */
+    default void pipedInputEnded() {}
 
     /** Called when no chunk is missing any more. Runs the action once this source has completed its writes. */
     void finish(Runnable action);

@@ -26,10 +26,10 @@ final class ChunkWrites {
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
     /** Chunks of at least this size are written one by one, because joining them for direct I/O would cost a copy. */
-    private static final int SINGLE_WRITE_BYTES = 1 << 20;
+    private static final int SEPARATE_WRITE_CHUNK_BYTES_MIN = 1 << 20;
 
     /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
-    private static final long WRITE_BACK_BYTES = 64 << 20;
+    private static final long SYNC_INTERVAL_BYTES = 64 << 20;
 
     /**
      * The thresholds at which a batch is written.
@@ -37,16 +37,16 @@ final class ChunkWrites {
      * @param togetherBytes the size at which a batch is full
      * @param withinNanos the maximum time that a chunk waits in a batch
      */
-    record Pace(long togetherBytes, long withinNanos) {}
+    record BatchLimits(long togetherBytes, long withinNanos) {}
 
     private final TransferHeader header;
     private final TransferFile file;
     private final DiskQueue disk;
     private final ChunkMemory memory;
     private final Pages pages;
-    private final IntConsumer stored;
-    private final Consumer<String> failed;
-    private final Pace pace;
+    private final IntConsumer onStored;
+    private final Consumer<String> onFailed;
+    private final BatchLimits batchLimits;
     private final LongSupplier nanoClock;
     private final Alarm flushAlarm;
     private final NavigableMap<Integer, ByteBuf> waiting = new TreeMap<>();
@@ -56,15 +56,15 @@ final class ChunkWrites {
     private int writingCount;
 
     /** Whether the waiting chunks are due, and wait only for a running write. */
-    private boolean flushing;
+    private boolean isFlushDue;
 
     private boolean syncing;
     private boolean closed;
     private boolean abandoned;
 
     /**
-     * @param stored called with the index of each chunk that has been written
-     * @param failed called with the reason when a write fails
+     * @param onStored called with the index of each chunk that has been written
+     * @param onFailed called with the reason when a write fails
      */
     ChunkWrites(
             TransferHeader header,
@@ -72,9 +72,9 @@ final class ChunkWrites {
             DiskQueue disk,
             ChunkMemory memory,
             Pages pages,
-            IntConsumer stored,
-            Consumer<String> failed,
-            Pace pace,
+            IntConsumer onStored,
+            Consumer<String> onFailed,
+            BatchLimits batchLimits,
             EventExecutor loop,
             LongSupplier nanoClock) {
         this.header = header;
@@ -82,9 +82,9 @@ final class ChunkWrites {
         this.disk = disk;
         this.memory = memory;
         this.pages = pages;
-        this.stored = stored;
-        this.failed = failed;
-        this.pace = pace;
+        this.onStored = onStored;
+        this.onFailed = onFailed;
+        this.batchLimits = batchLimits;
         this.nanoClock = nanoClock;
         this.flushAlarm = new Alarm(loop, nanoClock, this::flush);
     }
@@ -93,21 +93,21 @@ final class ChunkWrites {
     void add(int index, ByteBuf frame, boolean urgent) {
         waiting.put(index, frame);
         waitingBytes += TransferFile.content(frame).readableBytes();
-        if (urgent || closed || waitingBytes >= pace.togetherBytes()) {
+        if (urgent || closed || waitingBytes >= batchLimits.togetherBytes()) {
             flush();
         } else {
-            flushAlarm.at(nanoClock.getAsLong() + pace.withinNanos());
+            flushAlarm.fireBy(nanoClock.getAsLong() + batchLimits.withinNanos());
         }
     }
 
     private void flush() {
         flushAlarm.cancel();
-        flushing = !waiting.isEmpty();
+        isFlushDue = !waiting.isEmpty();
         // The kernel runs the writes to one file one at a time, so further tasks would only block threads.
-        int lanes = header.kind().isDirectory() ? disk.lanes() : 1;
-        while (flushing && writingCount < lanes) {
+        int concurrentWritesMax = header.kind().isDirectory() ? disk.concurrencyPerKind() : 1;
+        while (isFlushDue && writingCount < concurrentWritesMax) {
             write(nextBatch());
-            flushing = !waiting.isEmpty();
+            isFlushDue = !waiting.isEmpty();
         }
     }
 
@@ -126,24 +126,24 @@ final class ChunkWrites {
 
     private void write(NavigableMap<Integer, ByteBuf> batch) {
         writingCount++;
-        disk.perform(
+        disk.runAction(
                 () -> store(batch),
-                () -> ended(batch, () -> {
-                    writeBack();
+                () -> onWriteEnded(batch, () -> {
+                    syncIfDue();
                     for (int index : batch.keySet()) {
                         // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
                         if (!abandoned) {
                             memory.release(index);
                         }
-                        stored.accept(index);
+                        onStored.accept(index);
                     }
                 }),
-                e -> ended(batch, () -> fail(e)));
+                e -> onWriteEnded(batch, () -> fail(e)));
     }
 
     /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
     private void store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
-        int countMax = header.chunkBytes() >= SINGLE_WRITE_BYTES ? 1 : batch.size();
+        int countMax = header.chunkBytes() >= SEPARATE_WRITE_CHUNK_BYTES_MIN ? 1 : batch.size();
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
             List<ByteBuf> contents =
                     run.stream().map(batch::get).map(TransferFile::content).toList();
@@ -151,10 +151,10 @@ final class ChunkWrites {
         }
     }
 
-    private void ended(Map<Integer, ByteBuf> batch, Runnable report) {
+    private void onWriteEnded(Map<Integer, ByteBuf> batch, Runnable report) {
         batch.values().forEach(ByteBuf::release);
         writingCount--;
-        if (flushing) {
+        if (isFlushDue) {
             flush();
         }
         try {
@@ -164,14 +164,14 @@ final class ChunkWrites {
         }
     }
 
-    private void writeBack() {
-        if (unsyncedBytes < WRITE_BACK_BYTES || syncing || closed || abandoned) {
+    private void syncIfDue() {
+        if (unsyncedBytes < SYNC_INTERVAL_BYTES || syncing || closed || abandoned) {
             return;
         }
         unsyncedBytes = 0;
         syncing = true;
-        disk.perform(
-                file::writeBack,
+        disk.runAction(
+                file::sync,
                 () -> {
                     syncing = false;
                     notifyIfWritten();
@@ -184,7 +184,7 @@ final class ChunkWrites {
     }
 
     private void fail(StoreException e) {
-        failed.accept(String.valueOf(e.getMessage()));
+        onFailed.accept(String.valueOf(e.getMessage()));
     }
 
     /** Runs the callback once all chunks so far have been written or have failed, and no background sync is running. */

@@ -13,7 +13,7 @@ import io.netty.buffer.Unpooled;
 final class CompressionHandshake {
     private final PatchMode mode;
     private final DiskQueue disk;
-    private CompressionSupport peer = CompressionSupport.UNKNOWN;
+    private CompressionSupport peerSupport = CompressionSupport.UNKNOWN;
     private boolean asked;
     private boolean answered;
 
@@ -22,41 +22,41 @@ final class CompressionHandshake {
         this.disk = disk;
     }
 
-    CompressionSupport own() {
+    CompressionSupport localSupport() {
         return mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.support();
     }
 
-    CompressionSupport peer() {
-        return peer;
+    CompressionSupport peerSupport() {
+        return peerSupport;
     }
 
     /** Whether neither end has ruled out compression. */
     boolean isPossible() {
-        return own() != CompressionSupport.NO && peer != CompressionSupport.NO;
+        return localSupport() != CompressionSupport.NO && peerSupport != CompressionSupport.NO;
     }
 
     /**
      * Records whether the peer accepts compressed chunks. The first value other than {@link CompressionSupport#UNKNOWN}
      * is final for this link.
      */
-    void stated(CompressionSupport support) {
-        if (peer == CompressionSupport.UNKNOWN) {
-            peer = support;
+    void recordPeerSupport(CompressionSupport support) {
+        if (peerSupport == CompressionSupport.UNKNOWN) {
+            peerSupport = support;
         }
     }
 
-    void ask(Link link) {
+    void sendQueryOnce(Link link) {
         if (!asked) {
             asked = true;
             link.send(BulkCodec.COMPRESSION_QUERY, Unpooled.EMPTY_BUFFER);
         }
     }
 
-    void answer(Link link) {
+    void answerQueryOnce(Link link) {
         if (!answered) {
             answered = true;
             disk.run(
-                    () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.load(),
+                    () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.loadLibrary(),
                     support -> reply(link, support),
                     failure -> reply(link, CompressionSupport.NO));
         }

@@ -33,15 +33,15 @@ final class CompressionPolicy {
     private long waitedNanos;
     private long sentBytes;
     private boolean slow;
-    private long failedBytes;
-    private int skips;
+    private long incompressibleBytes;
+    private int skippedChunks;
 
     CompressionPolicy(PatchMode mode) {
         this.mode = mode;
     }
 
     /** Whether compression pays off on a link. {@code limitBitsPerSecond} is the lowest limit on the link, or {@link Long#MAX_VALUE} for none. */
-    boolean paysOn(boolean crossSite, long limitBitsPerSecond) {
+    boolean isWorthCompressing(boolean crossSite, long limitBitsPerSecond) {
         return switch (mode) {
             case ALWAYS -> true;
             case NEVER -> false;
@@ -55,7 +55,7 @@ final class CompressionPolicy {
     }
 
     /** Records whether the link is now full: it is not writable, and chunks are waiting for it. */
-    void linkFull(long nowNanos, int link, boolean full) {
+    void setLinkFull(long nowNanos, int link, boolean full) {
         waitedNanos += fullLinks.isEmpty() ? 0 : nowNanos - updatedNanos;
         updatedNanos = nowNanos;
         if (full) {
@@ -72,7 +72,7 @@ final class CompressionPolicy {
      * Records that a link has accepted a chunk. A sample that has reached {@link #SAMPLE_BYTES} ends only when the next
      * chunk is accepted, so that it includes the time spent waiting for its last chunk to leave.
      */
-    void sent(int wireBytes) {
+    void recordSent(int wireBytes) {
         if (sentBytes >= SAMPLE_BYTES) {
             endSample(false);
         }
@@ -86,13 +86,14 @@ final class CompressionPolicy {
     }
 
     /** Returns whether to try to compress the next chunk, or else counts it as skipped. After failed attempts, most chunks are skipped. */
-    boolean attemptsNext() {
-        boolean attempts = skips >= failedBytes / FAILED_BYTES_PER_SKIP;
-        skips = attempts ? 0 : skips + 1;
+    boolean tryAcquireAttempt() {
+        boolean attempts = skippedChunks >= incompressibleBytes / FAILED_BYTES_PER_SKIP;
+        skippedChunks = attempts ? 0 : skippedChunks + 1;
         return attempts;
     }
 
-    void attempted(int plainBytes, boolean saved) {
-        failedBytes = saved ? 0 : Math.min(failedBytes + plainBytes, SKIPS_MAX * FAILED_BYTES_PER_SKIP);
+    void recordAttempt(int plainBytes, boolean hasShrunk) {
+        incompressibleBytes =
+                hasShrunk ? 0 : Math.min(incompressibleBytes + plainBytes, SKIPS_MAX * FAILED_BYTES_PER_SKIP);
     }
 }

@@ -11,10 +11,10 @@ public interface ContentSink {
     /** For transfers whose content no client reads. */
     ContentSink NONE = new ContentSink() {
         @Override
-        public void readable(VerifiedFile file, long bytes) {}
+        public void onReadable(VerifiedFile file, long bytes) {}
 
         @Override
-        public void complete(VerifiedFile file, boolean digestChecked) {}
+        public void onComplete(VerifiedFile file, boolean digestChecked) {}
     };
 
     /**
@@ -23,10 +23,10 @@ public interface ContentSink {
      * @param file the content; reads fail once the transfer has ended
      * @param bytes the length of the readable prefix, which ends at a chunk boundary or at the end of the content
      */
-    void readable(VerifiedFile file, long bytes);
+    void onReadable(VerifiedFile file, long bytes);
 
     /** Called when more chunks have arrived, even if the readable prefix has not grown. Must not block. */
-    default void progressed() {}
+    default void onProgress() {}
 
     /**
      * Called when all chunks have arrived. The caller finalizes the file only after this method returns. May block.
@@ -35,5 +35,5 @@ public interface ContentSink {
      *     if the cache uses that digest as the content's key
      * @throws StoreException if the content must not be cached
      */
-    void complete(VerifiedFile file, boolean digestChecked) throws StoreException;
+    void onComplete(VerifiedFile file, boolean digestChecked) throws StoreException;
 }

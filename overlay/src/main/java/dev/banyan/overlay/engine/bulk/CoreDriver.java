@@ -23,31 +23,31 @@ final class CoreDriver {
 
     private final TransferRunner.Wiring wiring;
     private final TransferCore core;
-    private final Consumer<TransferEffect> effects;
-    private final Runnable onSettled;
+    private final Consumer<TransferEffect> effectRunner;
+    private final Runnable afterInputs;
     private final Runnable onEnd;
-    private final Deque<TransferCore.Call> calls = new ArrayDeque<>();
-    private final Alarm wake;
+    private final Deque<TransferCore.Call> queuedInputs = new ArrayDeque<>();
+    private final Alarm tickAlarm;
     private boolean handling;
     private boolean batchOpen;
     private boolean over;
 
     /**
-     * @param onSettled runs after each input or batch of inputs
+     * @param afterInputs runs after each input or batch of inputs
      * @param onEnd runs once, when the core has ended or an internal error has occurred
      */
     CoreDriver(
             TransferRunner.Wiring wiring,
             TransferCore core,
-            Consumer<TransferEffect> effects,
-            Runnable onSettled,
+            Consumer<TransferEffect> effectRunner,
+            Runnable afterInputs,
             Runnable onEnd) {
         this.wiring = wiring;
         this.core = core;
-        this.effects = effects;
-        this.onSettled = onSettled;
+        this.effectRunner = effectRunner;
+        this.afterInputs = afterInputs;
         this.onEnd = onEnd;
-        this.wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
+        this.tickAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handleInput(TransferCore::tick));
     }
 
     /** Returns the transfer's current header, which is replaced when piped input ends. */
@@ -56,7 +56,7 @@ final class CoreDriver {
     }
 
     boolean isAtCopiesCap() {
-        return core.isAtCopiesCap();
+        return core.isAtCopiesLimit();
     }
 
     /** Whether the transfer has ended on this node, so that further inputs are ignored. */
@@ -66,7 +66,7 @@ final class CoreDriver {
 
     /** Passes an input to the core in a later task of the event loop. Any thread. */
     void submit(TransferCore.Call call) {
-        execute(() -> handle(call));
+        execute(() -> handleInput(call));
     }
 
     /**
@@ -75,7 +75,7 @@ final class CoreDriver {
      */
     void execute(Runnable task) {
         try {
-            wiring.loop().execute(guarded(task));
+            wiring.loop().execute(failingTransferOnException(task));
         } catch (RejectedExecutionException e) {
             LOG.debug("{}: the event loop has shut down", core.header().id());
         }
@@ -89,69 +89,69 @@ final class CoreDriver {
      */
     void executeInThisTurn(Runnable task) {
         if (wiring.loop().inEventLoop() && !wiring.loop().isShuttingDown()) {
-            LinkLoops.atEndOfTurn(wiring.loop(), guarded(task));
+            LinkLoops.atEndOfTurn(wiring.loop(), failingTransferOnException(task));
         } else {
             execute(task);
         }
     }
 
-    private Runnable guarded(Runnable task) {
+    private Runnable failingTransferOnException(Runnable task) {
         return () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                crash(e);
+                failWithInternalError(e);
             }
         };
     }
 
     /** Passes an input to the core, after any queued ones, and applies the effects. */
-    void handle(TransferCore.Call call) {
+    void handleInput(TransferCore.Call call) {
         if (over) {
             return;
         }
-        calls.add(call);
+        queuedInputs.add(call);
         if (handling) {
             return;
         }
         handling = true;
         try {
-            TransferCore.Call next = calls.poll();
+            TransferCore.Call next = queuedInputs.poll();
             while (next != null) {
-                next.on(core, wiring.nanoClock().getAsLong()).forEach(effects);
+                next.on(core, wiring.nanoClock().getAsLong()).forEach(effectRunner);
                 if (core.isOver()) {
                     end();
                 }
-                next = calls.poll();
+                next = queuedInputs.poll();
             }
         } catch (RuntimeException e) {
-            crash(e);
+            failWithInternalError(e);
         } finally {
             handling = false;
         }
         if (!over && !batchOpen) {
-            wake.at(core.nextWakeNanos());
-            onSettled.run();
+            tickAlarm.fireBy(core.nextWakeNanos());
+            afterInputs.run();
         }
     }
 
     /**
-     * As {@link #handle}, for the frequent inputs that every chunk causes. The inputs of one turn of the event loop
+     * As {@link #handleInput}, for the frequent inputs that every chunk causes. The inputs of one turn of the event loop
      * form a batch, and the core decides what to send only once, at the end of the batch.
      */
-    void batch(TransferCore.Call call) {
+    void handleInBatch(TransferCore.Call call) {
         if (!batchOpen && !over) {
             batchOpen = true;
             executeInThisTurn(() -> {
                 batchOpen = false;
-                handle(TransferCore::tick);
+                handleInput(TransferCore::tick);
             });
         }
-        handle((core, now) -> core.batch(now, call));
+        handleInput((core, now) -> core.batch(now, call));
     }
 
     /** Fails the transfer on this node after an internal error. The node keeps running. */
-    void crash(RuntimeException fault) {
+    void failWithInternalError(RuntimeException fault) {
         LOG.error("transfer {} failed on this node with an internal error", header().id(), fault);
         if (!over) {
             end();
@@ -162,8 +162,8 @@ final class CoreDriver {
     private void end() {
         if (!over) {
             over = true;
-            calls.clear();
-            wake.cancel();
+            queuedInputs.clear();
+            tickAlarm.cancel();
             onEnd.run();
         }
     }

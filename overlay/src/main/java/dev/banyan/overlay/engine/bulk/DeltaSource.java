@@ -26,7 +26,7 @@ final class DeltaSource implements ChunkSource {
      * seconds to compute all digests. The sample is skipped if this node has already found chunks of the file in other
      * local data.
      */
-    private static final long SAMPLE_FROM_BYTES = 4L << 30;
+    private static final long SAMPLING_FILE_BYTES_MIN = 4L << 30;
     /** The number of leading pages whose chunks form the sample. */
     private static final int SAMPLE_PAGES = 4;
 
@@ -41,17 +41,17 @@ final class DeltaSource implements ChunkSource {
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
-    private final Recovery recovery;
+    private final LocalRecovery recovery;
     private Stage stage = Stage.IDLE;
     private boolean searching;
     /** Whether the latest step of the search found no chunk. */
     private boolean foundNothing;
 
     private boolean stopped;
-    private Runnable afterSearch = () -> {};
+    private Runnable pendingFinishAction = () -> {};
     private long foundBytes;
 
-    DeltaSource(TransferParts parts, Recovery recovery) {
+    DeltaSource(TransferParts parts, LocalRecovery recovery) {
         this.header = parts.driver().header();
         this.file = parts.file();
         this.disk = parts.disk();
@@ -65,21 +65,21 @@ final class DeltaSource implements ChunkSource {
             return false;
         }
         holdBackMissing();
-        if (recovery.hasFoundAny() || header.fileBytes() < SAMPLE_FROM_BYTES) {
+        if (recovery.hasFoundAny() || header.fileBytes() < SAMPLING_FILE_BYTES_MIN) {
             startFullSearch();
         } else {
             stage = Stage.SAMPLE;
-            wantPages(SAMPLE_PAGES);
+            requestPages(SAMPLE_PAGES);
         }
         return true;
     }
 
     private void holdBackMissing() {
-        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
+        recovery.holdBack(recovery.missingChunks(0, header.chunkCount()));
     }
 
-    private void wantPages(int count) {
-        recovery.callCore((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
+    private void requestPages(int count) {
+        recovery.callCore((core, now) -> core.requestPagesEarly(now, Math.min(count, header.pageCount())));
         searchIfReady();
     }
 
@@ -93,14 +93,15 @@ final class DeltaSource implements ChunkSource {
             return;
         }
         if (stage == Stage.SAMPLE && hasSamplePages()) {
-            BitSet lacking = recovery.lacking(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
+            BitSet lacking =
+                    recovery.missingChunks(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
             if (lacking.isEmpty()) {
                 startFullSearch();
             } else {
                 search(lacking);
             }
         } else if (stage == Stage.ALL && pages.areAllHeld()) {
-            search(recovery.lacking(0, header.chunkCount()));
+            search(recovery.missingChunks(0, header.chunkCount()));
         }
     }
 
@@ -110,37 +111,37 @@ final class DeltaSource implements ChunkSource {
 
     private void startFullSearch() {
         stage = Stage.ALL;
-        wantPages(header.pageCount());
+        requestPages(header.pageCount());
     }
 
     private void search(BitSet lacking) {
         searching = true;
         Pages snapshot = pages.snapshot();
         disk.run(
-                () -> PreviousVersion.of(header, file, snapshot, lacking),
+                () -> PreviousVersionSearch.of(header, file, snapshot, lacking),
                 previous -> previous.ifPresentOrElse(this::continueSearch, this::end),
-                this::failed);
+                this::onSearchFailed);
     }
 
-    private void continueSearch(PreviousVersion previous) {
-        boolean isAlike = stage == Stage.SAMPLE && previous.isAlike();
-        if (stopped || previous.isOver() || isAlike) {
-            disk.perform(previous::close, () -> searched(isAlike), this::failed);
+    private void continueSearch(PreviousVersionSearch previous) {
+        boolean areRelated = stage == Stage.SAMPLE && previous.areVersionsRelated();
+        if (stopped || previous.isOver() || areRelated) {
+            disk.runAction(previous::close, () -> onSearchEnded(areRelated), this::onSearchFailed);
             return;
         }
         disk.run(
                 previous::next,
                 chunks -> {
-                    report(chunks);
+                    reportFound(chunks);
                     continueSearch(previous);
                 },
                 failure -> {
                     LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
-                    disk.perform(previous::close, this::end, this::failed);
+                    disk.runAction(previous::close, this::end, this::onSearchFailed);
                 });
     }
 
-    private void report(BitSet chunks) {
+    private void reportFound(BitSet chunks) {
         foundBytes += chunks.stream().mapToLong(header::chunkLength).sum();
         if (!stopped && !chunks.isEmpty()) {
             recovery.found(chunks);
@@ -152,8 +153,8 @@ final class DeltaSource implements ChunkSource {
         foundNothing = chunks.isEmpty();
     }
 
-    private void searched(boolean isAlike) {
-        if (isAlike && !stopped) {
+    private void onSearchEnded(boolean areRelated) {
+        if (areRelated && !stopped) {
             searching = false;
             startFullSearch();
         } else {
@@ -161,7 +162,7 @@ final class DeltaSource implements ChunkSource {
         }
     }
 
-    private void failed(StoreException failure) {
+    private void onSearchFailed(StoreException failure) {
         LOG.info("cannot reuse the previous version of {}: {}", header.fileName(), failure.getMessage());
         end();
     }
@@ -178,8 +179,8 @@ final class DeltaSource implements ChunkSource {
                     header.fileName());
             recovery.tryNextSource();
         }
-        Runnable next = afterSearch;
-        afterSearch = () -> {};
+        Runnable next = pendingFinishAction;
+        pendingFinishAction = () -> {};
         next.run();
     }
 
@@ -192,7 +193,7 @@ final class DeltaSource implements ChunkSource {
     public void finish(Runnable then) {
         stopped = true;
         if (searching) {
-            afterSearch = then;
+            pendingFinishAction = then;
         } else {
             then.run();
         }

@@ -27,7 +27,7 @@ final class DiskQueue {
     private final Consumer<RuntimeException> onFault;
     private final Deque<Task<?>> waiting = new ArrayDeque<>();
     private int running;
-    private boolean retryPlanned;
+    private boolean isRetryScheduled;
     private Runnable whenIdle = () -> {};
 
     /** @param onFault called if a task's callback throws, which indicates a bug */
@@ -54,11 +54,11 @@ final class DiskQueue {
      */
     <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
         waiting.add(new Task<>(work, done, failed));
-        handOver();
+        submitWaiting();
     }
 
     /** As {@link #run}, for work without a result. */
-    void perform(Action action, Runnable done, Consumer<StoreException> failed) {
+    void runAction(Action action, Runnable done, Consumer<StoreException> failed) {
         run(
                 () -> {
                     action.run();
@@ -69,12 +69,12 @@ final class DiskQueue {
     }
 
     /** The number of tasks of one kind that should run concurrently, so that threads remain for other kinds of work. */
-    int lanes() {
+    int concurrencyPerKind() {
         return Math.max(1, pool.threads() / 2);
     }
 
     /** The number of queued and running tasks. */
-    int pending() {
+    int pendingCount() {
         return running + waiting.size();
     }
 
@@ -87,7 +87,7 @@ final class DiskQueue {
         notifyIfIdle();
     }
 
-    private void handOver() {
+    private void submitWaiting() {
         while (!waiting.isEmpty()) {
             Task<?> task = waiting.element();
             if (pool.offer(() -> execute(task))) {
@@ -97,7 +97,7 @@ final class DiskQueue {
                 waiting.remove();
                 running++;
                 StoreException stopping = new StoreException(StoreException.Kind.IO, "the node is stopping");
-                onLoop(() -> complete(() -> task.failed.accept(stopping)));
+                postToLoop(() -> complete(() -> task.failed.accept(stopping)));
             } else {
                 retryLater();
                 return;
@@ -107,12 +107,12 @@ final class DiskQueue {
 
     private void retryLater() {
         // If any task of this queue is running, its completion triggers the retry.
-        if (running == 0 && !retryPlanned) {
-            retryPlanned = true;
+        if (running == 0 && !isRetryScheduled) {
+            isRetryScheduled = true;
             var unused = loop.schedule(
                     () -> {
-                        retryPlanned = false;
-                        handOver();
+                        isRetryScheduled = false;
+                        submitWaiting();
                     },
                     RETRY_MILLIS,
                     TimeUnit.MILLISECONDS);
@@ -132,11 +132,11 @@ final class DiskQueue {
             result = () -> task.failed.accept(failure);
         }
         Runnable callback = result;
-        onLoop(() -> complete(callback));
+        postToLoop(() -> complete(callback));
     }
 
     /** Posts a result to the event loop. If the loop has shut down, the result is no longer needed. */
-    private void onLoop(Runnable task) {
+    private void postToLoop(Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
@@ -151,13 +151,13 @@ final class DiskQueue {
         } catch (RuntimeException e) {
             onFault.accept(e);
         } finally {
-            handOver();
+            submitWaiting();
             notifyIfIdle();
         }
     }
 
     private void notifyIfIdle() {
-        if (pending() == 0) {
+        if (pendingCount() == 0) {
             Runnable callback = whenIdle;
             whenIdle = () -> {};
             callback.run();

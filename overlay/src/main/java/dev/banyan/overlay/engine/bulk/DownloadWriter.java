@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the download. The writer works sequentially. If an earlier download has left a partial copy, the writer resumes after
  * the prefix that it can verify.
  *
- * <p>If the cache key is a SHA-256 digest ({@value Digests#KEY} and 64 hexadecimal digits), the last chunk is made
+ * <p>If the cache key is a SHA-256 digest ({@value Digests#KEY_PREFIX} and 64 hexadecimal digits), the last chunk is made
  * available only if the content matches that digest.
  *
  * <p>The methods block. Only one thread at a time may call them.
@@ -35,7 +35,7 @@ public final class DownloadWriter {
          * @param digests the chunk's digest, with which recipients verify the chunk. For the last chunk, it is followed
          *     by the SHA-256 of all chunk digests in order.
          */
-        void chunk(int index, byte[] digests);
+        void chunkWritten(int index, byte[] digests);
 
         /** Called when the complete content is durable and has been committed under its final name. */
         void finished();
@@ -61,7 +61,7 @@ public final class DownloadWriter {
      */
     private final byte[][] chunkDigests;
 
-    private final VerifiedFile verified;
+    private final VerifiedFile verifiedFile;
     private long position;
     private boolean hasWrongDigest;
 
@@ -71,18 +71,18 @@ public final class DownloadWriter {
         this.file = file;
         this.allocator = allocator;
         this.listener = listener;
-        this.contentDigest = key().startsWith(Digests.KEY) ? Sha256.create() : null;
+        this.contentDigest = contentKey().startsWith(Digests.KEY_PREFIX) ? Sha256.create() : null;
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
-        this.verified = file.verified(index -> chunkDigests[index]);
+        this.verifiedFile = file.verifyingView(index -> chunkDigests[index]);
     }
 
     /** Whether the content's digest differs from its cache key, so that the copy has been discarded. */
-    public boolean isWrong() {
+    public boolean hasDigestMismatch() {
         return hasWrongDigest;
     }
 
-    private String key() {
+    private String contentKey() {
         return header.kind().cacheKey().orElseThrow();
     }
 
@@ -104,7 +104,7 @@ public final class DownloadWriter {
                 index++;
             }
         }
-        finishIfWhole();
+        reportReadableOrCommit();
         return position;
     }
 
@@ -152,7 +152,7 @@ public final class DownloadWriter {
             done += part;
         }
         if (position / header.chunkBytes() > chunksBefore || position == header.fileBytes()) {
-            finishIfWhole();
+            reportReadableOrCommit();
         }
     }
 
@@ -166,11 +166,11 @@ public final class DownloadWriter {
         position += length;
         boolean ended = position % header.chunkBytes() == 0 || position == header.fileBytes();
         if (ended) {
-            chunkEnded((int) ((position - 1) / header.chunkBytes()));
+            completeChunk((int) ((position - 1) / header.chunkBytes()));
         }
     }
 
-    private void chunkEnded(int index) throws StoreException {
+    private void completeChunk(int index) throws StoreException {
         byte[] digest = chunkDigest.digest();
         digestOfChunkDigests.update(digest);
         chunkDigests[index] = digest;
@@ -184,7 +184,7 @@ public final class DownloadWriter {
         }
         byte[] page = digests;
         file.open().claim(index, () -> page);
-        listener.chunk(index, page);
+        listener.chunkWritten(index, page);
     }
 
     private void requireExpectedDigest() throws StoreException {
@@ -192,24 +192,24 @@ public final class DownloadWriter {
             return;
         }
         try {
-            Digests.requireKey(key(), contentDigest);
+            Digests.requireMatchesKey(contentKey(), contentDigest);
         } catch (StoreException e) {
             hasWrongDigest = true;
-            file.forget();
+            file.discardCopy();
             throw e;
         }
     }
 
-    private void finishIfWhole() throws StoreException {
+    private void reportReadableOrCommit() throws StoreException {
         if (position < header.fileBytes()) {
-            sink.readable(verified, position - position % header.chunkBytes());
+            sink.onReadable(verifiedFile, position - position % header.chunkBytes());
             return;
         }
         if (position == 0) {
             requireExpectedDigest();
         }
-        sink.complete(verified, true);
-        file.finish(CommitListener.NONE);
+        sink.onComplete(verifiedFile, true);
+        file.commit(CommitListener.NONE);
         listener.finished();
     }
 

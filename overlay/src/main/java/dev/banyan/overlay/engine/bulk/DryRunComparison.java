@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods block, and only one thread may call them at a time.
  */
 final class DryRunComparison {
-    private static final long PIECE_BYTES = 1 << 20;
+    private static final long STEP_BYTES = 1 << 20;
 
     private final TransferHeader header;
     private final Destination destination;
     private final Pages pages;
     private final @Nullable SourceContent previous;
-    private final BitSet lacking = new BitSet();
-    private int next;
+    private final BitSet missing = new BitSet();
+    private int nextChunk;
     private @Nullable ChunkSearch search;
 
     private DryRunComparison(
@@ -36,7 +36,7 @@ final class DryRunComparison {
         this.destination = destination;
         this.pages = pages;
         this.previous = previous;
-        lacking.set(0, header.chunkCount());
+        missing.set(0, header.chunkCount());
     }
 
     /**
@@ -59,20 +59,20 @@ final class DryRunComparison {
     /**
      * Performs the next bounded step of the comparison, and returns whether more steps remain. If no chunk has matched
      * at all, the search at any offset gives up once it has covered the number of bytes that {@link
-     * PreviousVersion#shouldGiveUp} specifies.
+     * PreviousVersionSearch#shouldGiveUp} specifies.
      */
     boolean compareNext() throws StoreException {
         SourceContent content = previous;
-        if (content == null || lacking.isEmpty()) {
+        if (content == null || missing.isEmpty()) {
             return false;
         }
-        if (next < header.chunkCount()) {
+        if (nextChunk < header.chunkCount()) {
             compareAtSameOffsets(content);
             return true;
         }
         ChunkSearch activeSearch = search;
         if (activeSearch == null) {
-            activeSearch = PreviousVersion.searchFor(lacking, header, pages, content.sizeBytes());
+            activeSearch = PreviousVersionSearch.newChunkSearch(missing, header, pages, content.sizeBytes());
             search = activeSearch;
         }
         boolean more = activeSearch.next(
@@ -80,21 +80,23 @@ final class DryRunComparison {
                         position,
                         length,
                         Unpooled.wrappedBuffer(into, from, length).clear()),
-                new ChunkSearch.Hit<StoreException>() {
+                new ChunkSearch.CandidateVerifier<StoreException>() {
                     @Override
-                    public boolean isRight(int chunk, byte[] bytes, int from, int length) {
-                        boolean right = pages.isRight(chunk, Unpooled.wrappedBuffer(bytes, from, length));
-                        lacking.set(chunk, !right);
+                    public boolean verify(int chunk, byte[] bytes, int from, int length) {
+                        boolean right = pages.matchesDigest(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                        missing.set(chunk, !right);
                         return right;
                     }
 
                     @Override
-                    public void alike(int right, int other) {
-                        lacking.clear(other);
+                    public void duplicate(int right, int other) {
+                        missing.clear(other);
                     }
                 });
-        boolean foundNone = lacking.cardinality() == header.chunkCount();
-        if (more && !(foundNone && PreviousVersion.shouldGiveUp(activeSearch.searchedBytes(), content.sizeBytes()))) {
+        boolean foundNone = missing.cardinality() == header.chunkCount();
+        if (more
+                && !(foundNone
+                        && PreviousVersionSearch.shouldGiveUp(activeSearch.searchedBytes(), content.sizeBytes()))) {
             return true;
         }
         compareLastChunk(content);
@@ -108,23 +110,23 @@ final class DryRunComparison {
     private void compareLastChunk(SourceContent content) throws StoreException {
         int last = header.chunkCount() - 1;
         int length = header.chunkLength(last);
-        if (lacking.get(last) && length <= content.sizeBytes()) {
+        if (missing.get(last) && length <= content.sizeBytes()) {
             ByteBuf chunk = Unpooled.buffer(length, length);
             content.read(content.sizeBytes() - length, length, chunk);
-            lacking.set(last, !pages.isRight(last, chunk));
+            missing.set(last, !pages.matchesDigest(last, chunk));
         }
     }
 
     private void compareAtSameOffsets(SourceContent content) throws StoreException {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
-        for (long done = 0; done < PIECE_BYTES && next < header.chunkCount(); next++) {
-            int length = header.chunkLength(next);
-            if (header.chunkOffset(next) + length > content.sizeBytes()) {
-                next = header.chunkCount();
+        for (long done = 0; done < STEP_BYTES && nextChunk < header.chunkCount(); nextChunk++) {
+            int length = header.chunkLength(nextChunk);
+            if (header.chunkOffset(nextChunk) + length > content.sizeBytes()) {
+                nextChunk = header.chunkCount();
                 return;
             }
-            content.read(header.chunkOffset(next), length, chunk.clear());
-            lacking.set(next, !pages.isRight(next, chunk));
+            content.read(header.chunkOffset(nextChunk), length, chunk.clear());
+            missing.set(nextChunk, !pages.matchesDigest(nextChunk, chunk));
             done += length;
         }
     }
@@ -135,13 +137,13 @@ final class DryRunComparison {
      * @return the total size of the chunks that were not found
      * @throws StoreException if chunks are missing and the disk has no room for the new version
      */
-    long close() throws StoreException {
+    long closeAndCountMissingBytes() throws StoreException {
         if (previous != null) {
             previous.close();
         }
-        if (!lacking.isEmpty()) {
+        if (!missing.isEmpty()) {
             destination.requireSpace();
         }
-        return lacking.stream().mapToLong(header::chunkLength).sum();
+        return missing.stream().mapToLong(header::chunkLength).sum();
     }
 }

@@ -19,7 +19,7 @@ final class DryRunReceiver {
     private final Destination destination;
     private final DiskQueue disk;
     private final Pages pages;
-    private final Consumer<TransferCore.Call> calls;
+    private final Consumer<TransferCore.Call> coreInputs;
     private final Consumer<MemberState> onResult;
     private boolean comparing;
     private boolean cancelled;
@@ -29,21 +29,21 @@ final class DryRunReceiver {
             Destination destination,
             DiskQueue disk,
             Pages pages,
-            Consumer<TransferCore.Call> calls,
+            Consumer<TransferCore.Call> coreInputs,
             Consumer<MemberState> onResult) {
         this.header = header;
         this.destination = destination;
         this.disk = disk;
         this.pages = pages;
-        this.calls = calls;
+        this.coreInputs = coreInputs;
         this.onResult = onResult;
     }
 
     void begin() {
         // Declaring that every chunk may already be on this node keeps the core from requesting any.
-        calls.accept((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
-        calls.accept((core, now) -> core.pagesWanted(now, header.pageCount()));
-        calls.accept(
+        coreInputs.accept((core, now) -> core.holdBackChunks(now, Bitmap.all(header.chunkCount())));
+        coreInputs.accept((core, now) -> core.requestPagesEarly(now, header.pageCount()));
+        coreInputs.accept(
                 (core, now) -> core.recovered(now, Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         pageArrived();
     }
@@ -53,7 +53,7 @@ final class DryRunReceiver {
         if (!comparing && pages.areAllHeld()) {
             comparing = true;
             Pages held = pages.snapshot();
-            disk.run(() -> DryRunComparison.of(header, destination, held), this::compare, this::failed);
+            disk.run(() -> DryRunComparison.of(header, destination, held), this::compare, this::reportFailure);
         }
     }
 
@@ -64,19 +64,22 @@ final class DryRunReceiver {
                     if (more && !cancelled) {
                         compare(comparison);
                     } else {
-                        disk.run(comparison::close, this::report, this::failed);
+                        disk.run(comparison::closeAndCountMissingBytes, this::reportMissingBytes, this::reportFailure);
                     }
                 },
-                failure -> disk.run(comparison::close, bytes -> failed(failure), again -> failed(failure)));
+                failure -> disk.run(
+                        comparison::closeAndCountMissingBytes,
+                        bytes -> reportFailure(failure),
+                        again -> reportFailure(failure)));
     }
 
-    private void report(long lackingBytes) {
+    private void reportMissingBytes(long lackingBytes) {
         if (!cancelled) {
             onResult.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes), Optional.empty()));
         }
     }
 
-    private void failed(StoreException failure) {
+    private void reportFailure(StoreException failure) {
         if (!cancelled) {
             onResult.accept(new MemberState.Failed(String.valueOf(failure.getMessage())));
         }

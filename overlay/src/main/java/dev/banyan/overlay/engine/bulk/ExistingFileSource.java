@@ -17,26 +17,26 @@ final class ExistingFileSource extends InPlaceSource {
     private boolean copying;
     private Runnable afterCopy = () -> {};
 
-    ExistingFileSource(TransferParts parts, Recovery recovery) {
+    ExistingFileSource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
     }
 
     @Override
     public boolean begin(IncomingFile copy) {
-        copy.existing().ifPresent(this::compare);
+        copy.existing().ifPresent(this::startComparison);
         return awaitsPages();
     }
 
-    private void compare(ExistingFile file) {
+    private void startComparison(ExistingFile file) {
         existing = file;
         addCandidates(Bitmap.all(file.chunkCount()).toBitSet());
         compareLength();
-        recovery.holdBack(candidates());
+        recovery.holdBack(uncheckedCandidates());
     }
 
     @Override
-    public void streamEnded() {
-        super.streamEnded();
+    public void pipedInputEnded() {
+        super.pipedInputEnded();
         streamEnded = true;
         compareLength();
     }
@@ -47,22 +47,22 @@ final class ExistingFileSource extends InPlaceSource {
      */
     private void compareLength() {
         if (streamEnded && existing != null) {
-            existing.endsAt(recovery.header().fileBytes());
+            existing.setIncomingLength(recovery.header().fileBytes());
         }
     }
 
     @Override
-    void checked(int count, BitSet valid) {
+    void onCandidatesChecked(int count, BitSet valid) {
         recovery.found(valid);
         if (valid.cardinality() < count) {
             dropCandidates();
             recovery.tryNextSource();
-            copyNext();
+            copyNextMatchedChunks();
         }
     }
 
     @Override
-    void caughtUp() {
+    void onCheckQueueEmpty() {
         if (existing != null && !awaitsPages() && recovery.foundBytes() > 0) {
             logReuse(existing.sizeBytes());
         }
@@ -76,20 +76,24 @@ final class ExistingFileSource extends InPlaceSource {
             afterCopy = () -> finish(action);
         } else {
             afterCopy = action;
-            copyNext();
+            copyNextMatchedChunks();
         }
     }
 
-    private void copyNext() {
+    private void copyNextMatchedChunks() {
         copying = !isCancelled();
         if (copying) {
-            parts.disk().run(() -> parts.file().copyOver(PIECE_BYTES, parts.pages()), this::copied, recovery::failed);
+            parts.disk()
+                    .run(
+                            () -> parts.file().copyFromExistingFile(TASK_BYTES_MAX, parts.pages()),
+                            this::onCopyStepDone,
+                            recovery::reportStoreFailure);
         }
     }
 
-    private void copied(boolean more) {
+    private void onCopyStepDone(boolean more) {
         if (more) {
-            copyNext();
+            copyNextMatchedChunks();
             return;
         }
         copying = false;

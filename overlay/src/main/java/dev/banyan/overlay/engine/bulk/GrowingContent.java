@@ -11,12 +11,12 @@ import java.util.function.BiConsumer;
  * called from any thread; everything else runs on the transfer's event loop.
  */
 final class GrowingContent {
-    private static final int NONE = -1;
+    private static final int NO_PAGE = -1;
 
     private final TransferParts parts;
     private final CoreDriver driver;
     private final ProgressPublisher progress;
-    private int awaitedPage = NONE;
+    private int awaitedPage = NO_PAGE;
 
     GrowingContent(TransferParts parts, ProgressPublisher progress) {
         this.parts = parts;
@@ -25,14 +25,14 @@ final class GrowingContent {
     }
 
     /** Notifies {@link TransferCore} as soon as the page is available. Does not block. */
-    void await(int page) {
+    void notifyWhenPageReady(int page) {
         awaitedPage = page;
         notifyIfReady();
     }
 
     /** Whether the core waits for content that has not arrived. */
     boolean awaitsInput() {
-        return awaitedPage != NONE;
+        return awaitedPage != NO_PAGE;
     }
 
     /**
@@ -44,12 +44,13 @@ final class GrowingContent {
     DownloadWriter.Listener downloadListener(BiConsumer<String, Boolean> onFailure) {
         return new DownloadWriter.Listener() {
             @Override
-            public void chunk(int index, byte[] digests) {
+            public void chunkWritten(int index, byte[] digests) {
                 driver.execute(() -> {
                     if (!driver.isOver()) {
                         long nowNanos = parts.wiring().nanoClock().getAsLong();
-                        parts.meter().verified(nowNanos, driver.header().chunkLength(index));
-                        add(index, digests);
+                        parts.meter()
+                                .countVerifiedChunk(nowNanos, driver.header().chunkLength(index));
+                        addPage(index, digests);
                     }
                 });
             }
@@ -66,13 +67,13 @@ final class GrowingContent {
         };
     }
 
-    StreamedFile.Listener streamListener() {
+    StreamedFile.Listener pipedInputListener() {
         return new StreamedFile.Listener() {
             @Override
             public void chunk(int index, byte[] digest) {
                 driver.execute(() -> {
                     if (!driver.isOver()) {
-                        add(index, digest);
+                        addPage(index, digest);
                     }
                 });
             }
@@ -89,17 +90,17 @@ final class GrowingContent {
         };
     }
 
-    private void add(int page, byte[] digests) {
-        parts.pages().keep(page, parts.pages().frameOf(page, digests));
+    private void addPage(int page, byte[] digests) {
+        parts.pages().hold(page, parts.pages().encode(page, digests));
         notifyIfReady();
         progress.publishSoon();
     }
 
     private void notifyIfReady() {
         int page = awaitedPage;
-        if (page != NONE && parts.pages().has(page)) {
-            awaitedPage = NONE;
-            driver.handle((core, now) -> core.pageReady(now, page));
+        if (page != NO_PAGE && parts.pages().has(page)) {
+            awaitedPage = NO_PAGE;
+            driver.handleInput((core, now) -> core.pageReady(now, page));
         }
     }
 }

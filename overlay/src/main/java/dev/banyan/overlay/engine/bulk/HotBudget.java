@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HotBudget {
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
-    private final AtomicInteger holders = new AtomicInteger();
+    private final AtomicInteger transferCount = new AtomicInteger();
 
     /** Creates a budget; 0 disables the cache. */
     public HotBudget(long maxBytes) {
@@ -32,20 +32,20 @@ public final class HotBudget {
         return used.get();
     }
 
-    void enter() {
-        holders.incrementAndGet();
+    void registerTransfer() {
+        transferCount.incrementAndGet();
     }
 
-    void leave() {
-        holders.decrementAndGet();
+    void unregisterTransfer() {
+        transferCount.decrementAndGet();
     }
 
     /** The number of bytes that each transfer may currently hold. */
     long shareBytes() {
-        return maxBytes / Math.max(1, holders.get());
+        return maxBytes / Math.max(1, transferCount.get());
     }
 
-    boolean reserve(long bytes) {
+    boolean tryReserve(long bytes) {
         long before;
         do {
             before = used.get();

@@ -31,7 +31,7 @@ final class HotChunks {
     HotChunks(HotBudget budget, IntPredicate isNeeded) {
         this.budget = budget;
         this.isNeeded = isNeeded;
-        budget.enter();
+        budget.registerTransfer();
     }
 
     /**
@@ -44,8 +44,8 @@ final class HotChunks {
         if (closed || frames.containsKey(index) || bytes > budget.shareBytes()) {
             return;
         }
-        evictTo(budget.shareBytes() - bytes);
-        while (!budget.reserve(bytes)) {
+        evictDownTo(budget.shareBytes() - bytes);
+        while (!budget.tryReserve(bytes)) {
             if (frames.isEmpty()) {
                 return; // Other transfers temporarily exceed their shares of the budget.
             }
@@ -67,8 +67,8 @@ final class HotChunks {
             return;
         }
         int bytes = frame.readableBytes();
-        evictTo(Math.max(0, budget.shareBytes() - bytes));
-        if (frames.containsKey(index) && budget.reserve(bytes)) {
+        evictDownTo(Math.max(0, budget.shareBytes() - bytes));
+        if (frames.containsKey(index) && budget.tryReserve(bytes)) {
             compressed.put(index, frame.retain());
             heldBytes += bytes;
         }
@@ -82,7 +82,7 @@ final class HotChunks {
     /** Evicts the oldest chunks that no neighbour needs, and any that exceed this transfer's share. */
     void trim() {
         evictUnneeded();
-        evictTo(budget.shareBytes());
+        evictDownTo(budget.shareBytes());
     }
 
     long heldBytes() {
@@ -93,8 +93,8 @@ final class HotChunks {
     void close() {
         if (!closed) {
             closed = true;
-            evictTo(0);
-            budget.leave();
+            evictDownTo(0);
+            budget.unregisterTransfer();
         }
     }
 
@@ -108,7 +108,7 @@ final class HotChunks {
         }
     }
 
-    private void evictTo(long bytes) {
+    private void evictDownTo(long bytes) {
         while (heldBytes > bytes) {
             evictOldest();
         }

@@ -15,39 +15,39 @@ abstract class InPlaceSource implements ChunkSource {
     private static final Logger LOG = LoggerFactory.getLogger(InPlaceSource.class);
 
     /** The maximum number of bytes that one disk task processes, unless a single chunk is larger. */
-    static final long PIECE_BYTES = 256 * 1024;
+    static final long TASK_BYTES_MAX = 256 * 1024;
 
     final TransferParts parts;
-    final Recovery recovery;
-    private final BitSet waiting = new BitSet();
+    final LocalRecovery recovery;
+    private final BitSet awaitingPage = new BitSet();
     /** The unchecked candidates whose digest pages are available. */
-    private final BitSet toCheck = new BitSet();
+    private final BitSet checkQueue = new BitSet();
 
     private boolean checking;
     private boolean cancelled;
 
-    InPlaceSource(TransferParts parts, Recovery recovery) {
+    InPlaceSource(TransferParts parts, LocalRecovery recovery) {
         this.parts = parts;
         this.recovery = recovery;
     }
 
     /** Called when a disk task has read {@code count} candidates, of which {@code valid} match their digests. */
-    abstract void checked(int count, BitSet valid);
+    abstract void onCandidatesChecked(int count, BitSet valid);
 
     /** Called when every candidate whose page is available has been checked. */
-    abstract void caughtUp();
+    abstract void onCheckQueueEmpty();
 
     @Override
     public final void pageArrived(int page) {
         if (queueCandidatesOf(page) && !checking) {
-            checkNext();
+            checkQueuedCandidates();
         }
     }
 
     @Override
-    public void streamEnded() {
-        clearBeyondEnd(waiting);
-        clearBeyondEnd(toCheck);
+    public void pipedInputEnded() {
+        clearBeyondEnd(awaitingPage);
+        clearBeyondEnd(checkQueue);
     }
 
     @Override
@@ -60,24 +60,24 @@ abstract class InPlaceSource implements ChunkSource {
     }
 
     final void addCandidates(BitSet chunks) {
-        waiting.or(chunks);
-        clearBeyondEnd(waiting);
+        awaitingPage.or(chunks);
+        clearBeyondEnd(awaitingPage);
     }
 
     final void dropCandidates() {
-        waiting.clear();
-        toCheck.clear();
+        awaitingPage.clear();
+        checkQueue.clear();
     }
 
     /** Returns a copy of the candidates that are still to be checked. */
-    final BitSet candidates() {
-        BitSet chunks = (BitSet) waiting.clone();
-        chunks.or(toCheck);
+    final BitSet uncheckedCandidates() {
+        BitSet chunks = (BitSet) awaitingPage.clone();
+        chunks.or(checkQueue);
         return chunks;
     }
 
     final boolean awaitsPages() {
-        return !waiting.isEmpty();
+        return !awaitingPage.isEmpty();
     }
 
     /** Clears the chunks beyond the end of piped input, which may turn out to be shorter than the data on disk. */
@@ -88,52 +88,54 @@ abstract class InPlaceSource implements ChunkSource {
 
     /** Queues the candidates of an available page for checking, and returns whether there are any. */
     final boolean queueCandidatesOf(int page) {
-        int first = recovery.header().firstChunk(page);
-        int end = first + recovery.header().pageChunks(page);
+        int first = recovery.header().firstChunkOfPage(page);
+        int end = first + recovery.header().chunkCountOfPage(page);
         boolean any = false;
-        for (int index = waiting.nextSetBit(first); index >= 0 && index < end; index = waiting.nextSetBit(index + 1)) {
-            toCheck.set(index);
+        for (int index = awaitingPage.nextSetBit(first);
+                index >= 0 && index < end;
+                index = awaitingPage.nextSetBit(index + 1)) {
+            checkQueue.set(index);
             any = true;
         }
-        waiting.clear(first, end);
+        awaitingPage.clear(first, end);
         return any;
     }
 
-    /** Checks the queued candidates, and then calls {@link #caughtUp}. */
-    final void checkNext() {
+    /** Checks the queued candidates, and then calls {@link #onCheckQueueEmpty}. */
+    final void checkQueuedCandidates() {
         if (cancelled) {
             return;
         }
-        Map<Integer, Pages.ChunkCheck> piece = nextPiece();
-        checking = !piece.isEmpty();
+        Map<Integer, Pages.ChunkVerifier> batch = takeNextBatch();
+        checking = !batch.isEmpty();
         if (!checking) {
-            caughtUp();
+            onCheckQueueEmpty();
             return;
         }
         parts.disk()
                 .run(
-                        () -> parts.file().verifyStored(piece, parts.pages()),
+                        () -> parts.file().verifyStored(batch, parts.pages()),
                         valid -> {
-                            checked(piece.size(), valid);
-                            checkNext();
+                            onCandidatesChecked(batch.size(), valid);
+                            checkQueuedCandidates();
                         },
-                        recovery::failed);
+                        recovery::reportStoreFailure);
     }
 
-    private Map<Integer, Pages.ChunkCheck> nextPiece() {
-        Map<Integer, Pages.ChunkCheck> piece = new LinkedHashMap<>();
-        long room = PIECE_BYTES;
-        for (int index = toCheck.nextSetBit(0); index >= 0; index = toCheck.nextSetBit(index + 1)) {
+    private Map<Integer, Pages.ChunkVerifier> takeNextBatch() {
+        Map<Integer, Pages.ChunkVerifier> batch = new LinkedHashMap<>();
+        long room = TASK_BYTES_MAX;
+        for (int index = checkQueue.nextSetBit(0); index >= 0; index = checkQueue.nextSetBit(index + 1)) {
             if (recovery.lacks(index)) {
                 room -= recovery.header().chunkLength(index);
-                if (room < 0 && !piece.isEmpty()) {
+                if (room < 0 && !batch.isEmpty()) {
                     break;
                 }
-                piece.put(index, parts.pages().checkOf(index));
+                batch.put(index, parts.pages().verifierOf(index));
             }
-            toCheck.clear(index);
+            checkQueue.clear(index);
         }
-        return piece;
+        return batch;
     }
 
     final void logReuse(long candidateBytes) {

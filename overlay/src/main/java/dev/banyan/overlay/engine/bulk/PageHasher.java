@@ -20,8 +20,8 @@ final class PageHasher {
     private final TransferHeader header;
     private final TransferFile file;
     private final int first;
-    private final int count;
-    private final Fingerprints chunks;
+    private final int chunkCount;
+    private final Fingerprints fingerprints;
 
     /** The number of chunks that have been read. Guarded by this object. */
     private int readCount;
@@ -32,18 +32,18 @@ final class PageHasher {
     PageHasher(TransferHeader header, TransferFile file, int page) {
         this.header = header;
         this.file = file;
-        this.first = header.firstChunk(page);
-        this.count = header.pageChunks(page);
-        this.chunks = new Fingerprints(count);
+        this.first = header.firstChunkOfPage(page);
+        this.chunkCount = header.chunkCountOfPage(page);
+        this.fingerprints = new Fingerprints(chunkCount);
     }
 
     /** Starts the computation. The callbacks run on the event loop; {@code failed} may run more than once. */
     void start(DiskQueue disk, Consumer<Fingerprints> done, Consumer<StoreException> failed) {
-        unfinishedCount =
-                Math.max(1, Math.min(disk.lanes(), (long) count * header.chunkBytes() / BYTES_PER_THREAD_MIN));
+        unfinishedCount = Math.max(
+                1, Math.min(disk.concurrencyPerKind(), (long) chunkCount * header.chunkBytes() / BYTES_PER_THREAD_MIN));
         for (long task = unfinishedCount; task > 0; task--) {
             disk.run(
-                    this::hash,
+                    this::hashRemainingChunks,
                     result -> {
                         if (--unfinishedCount == 0) {
                             done.accept(result);
@@ -54,19 +54,19 @@ final class PageHasher {
     }
 
     /** Hashes chunks until none is left. The result is complete when all calls have returned. Blocking. */
-    Fingerprints hash() throws StoreException {
+    Fingerprints hashRemainingChunks() throws StoreException {
         while (true) {
             int slot;
             ByteBuf frame;
             synchronized (this) {
-                if (readCount == count) {
-                    return chunks;
+                if (readCount == chunkCount) {
+                    return fingerprints;
                 }
                 slot = readCount++;
                 frame = file.read(first + slot);
             }
             try {
-                chunks.set(slot, TransferFile.content(frame));
+                fingerprints.set(slot, TransferFile.content(frame));
             } finally {
                 frame.release();
             }

@@ -44,13 +44,13 @@ final class Pages {
     }
 
     /** Records the final header and the file's digest when piped input has ended. */
-    void endsAt(TransferHeader exact, BulkFrame.End end) {
+    void pipedInputEnded(TransferHeader exact, BulkFrame.End end) {
         header = exact;
         streamDigest = HexFormat.of().parseHex(end.digest());
     }
 
-    /** Stores a page from {@link #build} or {@link #frameOf}. */
-    void keep(int page, byte[] frame) {
+    /** Stores a page from {@link #encodeFromFingerprints} or {@link #encode}. */
+    void hold(int page, byte[] frame) {
         if (page >= frames.length) {
             frames = Arrays.copyOf(frames, Math.min(header.pageCount(), Math.max(page + 1, 2 * frames.length)));
         }
@@ -59,24 +59,24 @@ final class Pages {
     }
 
     /** Stores a copy of a received page. The caller keeps ownership of the buffer. */
-    void keep(int page, ByteBuf frame) {
+    void hold(int page, ByteBuf frame) {
         byte[] bytes = new byte[frame.readableBytes()];
         frame.getBytes(frame.readerIndex(), bytes);
-        keep(page, bytes);
+        hold(page, bytes);
     }
 
     /**
      * Encodes a page from the digests and checksums of its chunks, without storing it. The last page includes the
      * file's digest, so it can be built only when all other pages are held.
      */
-    byte[] build(int page, Fingerprints chunks) {
+    byte[] encodeFromFingerprints(int page, Fingerprints chunks) {
         byte[] digests = Arrays.copyOf(chunks.digests(), header.pageBytes(page));
-        byte[] sums = Arrays.copyOf(chunks.sums(), header.pageSumBytes(page));
-        byte[] frame = frameOf(page, digests, sums);
+        byte[] sums = Arrays.copyOf(chunks.sums(), header.pageChecksumBytes(page));
+        byte[] frame = encode(page, digests, sums);
         if (page == header.pageCount() - 1) {
-            byte[] file = fileDigest(frame);
+            byte[] file = computeFileDigest(frame);
             System.arraycopy(file, 0, digests, digests.length - file.length, file.length);
-            frame = frameOf(page, digests, sums);
+            frame = encode(page, digests, sums);
         }
         return frame;
     }
@@ -85,14 +85,14 @@ final class Pages {
      * Encodes a page without storing it. {@code digests} has the format that {@link #digests} returns. The checksums of
      * the page's chunks are set to {@link ChunkSums#UNKNOWN}.
      */
-    byte[] frameOf(int page, byte[] digests) {
-        return frameOf(page, digests, new byte[header.pageSumBytes(page)]);
+    byte[] encode(int page, byte[] digests) {
+        return encode(page, digests, new byte[header.pageChecksumBytes(page)]);
     }
 
-    private static byte[] frameOf(int page, byte[] digests, byte[] sums) {
-        int bytes = BulkCodec.INDEX_BYTES + digests.length + sums.length + BulkCodec.PAGE_CHECK_BYTES;
+    private static byte[] encode(int page, byte[] digests, byte[] sums) {
+        int bytes = BulkCodec.INDEX_BYTES + digests.length + sums.length + BulkCodec.PAGE_CHECKSUM_BYTES;
         ByteBuffer frame = ByteBuffer.allocate(bytes).putInt(page).put(digests).put(sums);
-        return frame.putInt(BulkCodec.pageCheck(frame.duplicate().flip())).array();
+        return frame.putInt(BulkCodec.pageChecksum(frame.duplicate().flip())).array();
     }
 
     /** Returns a copy of a held page's digests, including the file's digest if the page has it. */
@@ -106,10 +106,10 @@ final class Pages {
     }
 
     /** The checksums of a chunk, or {@link ChunkSums#UNKNOWN}; its page must be held. */
-    long sumsOf(int index) {
+    long checksumsOf(int index) {
         int page = header.pageOf(index);
         int at = BulkCodec.INDEX_BYTES + header.pageBytes(page);
-        return ByteBuffer.wrap(frame(page)).getLong(at + (index - header.firstChunk(page)) * ChunkSums.BYTES);
+        return ByteBuffer.wrap(frame(page)).getLong(at + (index - header.firstChunkOfPage(page)) * ChunkSums.BYTES);
     }
 
     /** An exclusive upper bound on the indexes of the held pages. */
@@ -130,7 +130,7 @@ final class Pages {
         return now;
     }
 
-    void forget(int page) {
+    void remove(int page) {
         if (has(page)) {
             frames[page] = null;
             heldCount--;
@@ -148,45 +148,47 @@ final class Pages {
 
     /** Returns the digest of a chunk whose page is held. May be called on any thread. */
     byte[] digestOf(int index) {
-        int from = BulkCodec.INDEX_BYTES + (index - header.firstChunk(header.pageOf(index))) * Digests.DIGEST_BYTES;
+        int from =
+                BulkCodec.INDEX_BYTES + (index - header.firstChunkOfPage(header.pageOf(index))) * Digests.DIGEST_BYTES;
         return Arrays.copyOfRange(frame(header.pageOf(index)), from, from + Digests.DIGEST_BYTES);
     }
 
     /** Returns a verifier, which may run on any thread, for a chunk whose page is held. */
-    ChunkCheck checkOf(int index) {
+    ChunkVerifier verifierOf(int index) {
         byte[] frame = frame(header.pageOf(index));
-        return chunk -> isRight(index, frame, TransferFile.content(chunk));
+        return chunk -> matchesDigest(index, frame, TransferFile.content(chunk));
     }
 
     /** Whether the content matches the digest of the chunk, whose page must be held. */
-    boolean isRight(int index, ByteBuf content) {
-        return isRight(index, frame(header.pageOf(index)), content);
+    boolean matchesDigest(int index, ByteBuf content) {
+        return matchesDigest(index, frame(header.pageOf(index)), content);
     }
 
-    private boolean isRight(int index, byte[] frame, ByteBuf content) {
-        int from = BulkCodec.INDEX_BYTES + (index - header.firstChunk(header.pageOf(index))) * Digests.DIGEST_BYTES;
+    private boolean matchesDigest(int index, byte[] frame, ByteBuf content) {
+        int from =
+                BulkCodec.INDEX_BYTES + (index - header.firstChunkOfPage(header.pageOf(index))) * Digests.DIGEST_BYTES;
         byte[] digest = Digests.ofChunk(content);
         return Arrays.equals(digest, 0, digest.length, frame, from, from + Digests.DIGEST_BYTES);
     }
 
     /** Verifies an encoded chunk frame against the digest in its page. */
     @FunctionalInterface
-    interface ChunkCheck {
+    interface ChunkVerifier {
         boolean matches(ByteBuf frame);
     }
 
     /** SHA-256 over the digests of all chunks, or an empty array if there are none; all pages must be held. */
-    byte[] fileDigest() {
-        return header.pageCount() == 0 ? new byte[0] : fileDigest(frame(header.pageCount() - 1));
+    byte[] computeFileDigest() {
+        return header.pageCount() == 0 ? new byte[0] : computeFileDigest(frame(header.pageCount() - 1));
     }
 
-    private byte[] fileDigest(byte[] lastFrame) {
+    private byte[] computeFileDigest(byte[] lastFrame) {
         return Digests.ofAll(new AbstractList<>() {
             @Override
             public byte[] get(int page) {
                 byte[] frame = page == header.pageCount() - 1 ? lastFrame : frame(page);
                 int from = BulkCodec.INDEX_BYTES;
-                return Arrays.copyOfRange(frame, from, from + header.pageChunks(page) * Digests.DIGEST_BYTES);
+                return Arrays.copyOfRange(frame, from, from + header.chunkCountOfPage(page) * Digests.DIGEST_BYTES);
             }
 
             @Override

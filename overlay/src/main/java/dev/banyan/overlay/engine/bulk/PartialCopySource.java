@@ -27,24 +27,24 @@ final class PartialCopySource extends InPlaceSource {
     private int checkedChunks;
     private long candidateBytes;
 
-    PartialCopySource(TransferParts parts, Recovery recovery) {
+    PartialCopySource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
     }
 
     /** Verifies the chunks whose pages are in the state file, and then runs the action unless cancelled. */
     void resume(IncomingFile copy, Runnable action) {
         afterResume = action;
-        copy.earlier().ifPresent(this::load);
-        checkNext();
+        copy.earlier().ifPresent(this::addRecordedChunksAndPages);
+        checkQueuedCandidates();
     }
 
-    private void load(PartialCopy earlier) {
+    private void addRecordedChunksAndPages(PartialCopy earlier) {
         addCandidates(earlier.claimed());
         earlier.pages().headMap(recovery.header().pageCount()).forEach((page, digests) -> {
-            parts.pages().keep(page, parts.pages().frameOf(page, digests));
+            parts.pages().hold(page, parts.pages().encode(page, digests));
             queueCandidatesOf(page);
         });
-        recovery.holdBack(candidates());
+        recovery.holdBack(uncheckedCandidates());
     }
 
     boolean hasResumed(int index) {
@@ -64,16 +64,16 @@ final class PartialCopySource extends InPlaceSource {
         Pages pages = parts.pages();
         BitSet held = new BitSet();
         for (int page = 0; page < pages.end(); page++) {
-            int first = header.firstChunk(page);
+            int first = header.firstChunkOfPage(page);
             int firstValid = resumed.nextSetBit(first);
-            if (firstValid >= 0 && firstValid < first + header.pageChunks(page)) {
+            if (firstValid >= 0 && firstValid < first + header.chunkCountOfPage(page)) {
                 held.set(page);
             } else {
-                pages.forget(page);
+                pages.remove(page);
             }
         }
         long bytes = recovery.bytesOf(resumed);
-        parts.meter().resumed(bytes, resumed.cardinality());
+        parts.meter().countRecovered(bytes, resumed.cardinality());
         if (checkedChunks > 0) {
             LOG.info(
                     "transfer {} resumes with {} of {} bytes of {}; {} stored chunks failed verification",
@@ -89,12 +89,12 @@ final class PartialCopySource extends InPlaceSource {
 
     @Override
     public boolean begin(IncomingFile copy) {
-        candidateBytes = recovery.bytesOf(candidates());
+        candidateBytes = recovery.bytesOf(uncheckedCandidates());
         return awaitsPages();
     }
 
     @Override
-    void checked(int count, BitSet valid) {
+    void onCandidatesChecked(int count, BitSet valid) {
         if (afterResume == null) {
             recovery.found(valid);
         } else {
@@ -102,12 +102,12 @@ final class PartialCopySource extends InPlaceSource {
             resumed.or(valid);
         }
         if (valid.cardinality() < count) {
-            recovery.holdBack(candidates());
+            recovery.holdBack(uncheckedCandidates());
         }
     }
 
     @Override
-    void caughtUp() {
+    void onCheckQueueEmpty() {
         Runnable action = afterResume;
         afterResume = null;
         if (action != null) {
@@ -119,8 +119,8 @@ final class PartialCopySource extends InPlaceSource {
     }
 
     @Override
-    public void streamEnded() {
-        super.streamEnded();
+    public void pipedInputEnded() {
+        super.pipedInputEnded();
         clearBeyondEnd(resumed);
     }
 

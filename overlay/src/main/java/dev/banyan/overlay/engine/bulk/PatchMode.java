@@ -19,7 +19,7 @@ public enum PatchMode {
             case "auto" -> AUTO;
             case "always" -> ALWAYS;
             case "never" -> NEVER;
-            default -> throw bulk.bad("patch", "must be auto, always or never, was " + text);
+            default -> throw bulk.invalid("patch", "must be auto, always or never, was " + text);
         };
     }
 }

@@ -38,7 +38,7 @@ final class PatchSource implements ChunkSource {
      * In a download, one more leading chunk is released from the hold-back after each such interval, so that peers send it. Container
      * runtimes read the download while it arrives, and give up after 30 s without a byte.
      */
-    private static final long TRICKLE_NANOS = 8_000_000_000L;
+    private static final long CHUNK_RELEASE_INTERVAL_NANOS = 8_000_000_000L;
 
     private enum Stage {
         IDLE,
@@ -49,11 +49,11 @@ final class PatchSource implements ChunkSource {
     }
 
     private final TransferParts parts;
-    private final Recovery recovery;
+    private final LocalRecovery recovery;
     private final TransferHeader header;
     private final PatchSupplier supplier;
     private final Alarm renewal;
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private Stage stage = Stage.IDLE;
     private PatchSupplier.@Nullable Patch patch;
@@ -62,18 +62,18 @@ final class PatchSource implements ChunkSource {
     private boolean writing;
     private Runnable afterWrite = () -> {};
 
-    PatchSource(TransferParts parts, Recovery recovery) {
+    PatchSource(TransferParts parts, LocalRecovery recovery) {
         this.parts = parts;
         this.recovery = recovery;
         this.header = parts.driver().header();
-        this.supplier = parts.wiring().listener().patches();
+        this.supplier = parts.wiring().listener().patchSupplier();
         this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::holdBack);
     }
 
     @Override
     public boolean begin(IncomingFile copy) {
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
-            Optional<String> noPatchReason = supplier.request(new Progress());
+            Optional<String> noPatchReason = supplier.request(new PatchListener());
             startNanos = parts.wiring().nanoClock().getAsLong();
             noPatchReason.ifPresent(parts.meter().savings()::notPatched);
             stage = noPatchReason.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
@@ -89,13 +89,13 @@ final class PatchSource implements ChunkSource {
      */
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
-            recovery.callCore((core, now) -> core.mayHave(now, heldBack(now)));
-            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+            recovery.callCore((core, now) -> core.holdBackChunks(now, chunksToHoldBack(now)));
+            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
 
-    private Bitmap heldBack(long nowNanos) {
-        long releasedCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
+    private Bitmap chunksToHoldBack(long nowNanos) {
+        long releasedCount = header.isOpen() ? (nowNanos - startNanos) / CHUNK_RELEASE_INTERVAL_NANOS : 0;
         BitSet chunks = new BitSet();
         chunks.set((int) Math.min(releasedCount, header.chunkCount()), header.chunkCount());
         return Bitmap.of(header.chunkCount(), chunks);
@@ -111,17 +111,17 @@ final class PatchSource implements ChunkSource {
             return;
         }
         stage = Stage.RESTORING;
-        patch.restore(new Batches(parts.pages().snapshot(), patch.sizeBytes()))
-                .whenComplete(
-                        (done, failure) -> runIfInStage(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
+        patch.restore(new RestoredContentStream(parts.pages().snapshot(), patch.sizeBytes()))
+                .whenComplete((done, failure) ->
+                        runIfInStage(Stage.RESTORING, () -> whenWritten(() -> onRestoreEnded(failure))));
         holdBack();
     }
 
-    private void restored(@Nullable Throwable failure) {
+    private void onRestoreEnded(@Nullable Throwable failure) {
         if (stage != Stage.RESTORING) {
             return;
         }
-        int missing = recovery.lacking(0, header.chunkCount()).cardinality();
+        int missing = recovery.missingChunks(0, header.chunkCount()).cardinality();
         if (missing == 0) {
             cancel();
             return;
@@ -145,7 +145,7 @@ final class PatchSource implements ChunkSource {
     public void cancel() {
         stage = Stage.OVER;
         renewal.cancel();
-        if (over.complete(null)) {
+        if (ended.complete(null)) {
             supplier.release();
         }
     }
@@ -173,12 +173,12 @@ final class PatchSource implements ChunkSource {
         });
     }
 
-    private final class Progress implements PatchSupplier.Listener {
+    private final class PatchListener implements PatchSupplier.Listener {
         @Override
-        public void expected() {
+        public void patchExpected() {
             runIfInStage(
                     Stage.AWAITING_PATCH,
-                    () -> recovery.callCore((core, now) -> core.pagesWanted(now, header.pageCount())));
+                    () -> recovery.callCore((core, now) -> core.requestPagesEarly(now, header.pageCount())));
         }
 
         @Override
@@ -200,7 +200,7 @@ final class PatchSource implements ChunkSource {
      * Receives the restored content in two alternating buffers. The thread that applies the patch fills one buffer
      * while a disk thread stores the other.
      */
-    private final class Batches extends OutputStream {
+    private final class RestoredContentStream extends OutputStream {
         private final Pages pages;
         private final long patchBytes;
         private byte[] filling = new byte[0];
@@ -209,7 +209,7 @@ final class PatchSource implements ChunkSource {
         private long position;
         private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
-        Batches(Pages pages, long patchBytes) {
+        RestoredContentStream(Pages pages, long patchBytes) {
             this.pages = pages;
             this.patchBytes = patchBytes;
         }
@@ -231,14 +231,14 @@ final class PatchSource implements ChunkSource {
                 done += part;
                 filledBytes += part;
                 if (filledBytes == filling.length || position + filledBytes == header.fileBytes()) {
-                    handOver();
+                    swapBuffers();
                 }
             }
         }
 
-        private void handOver() throws IOException {
-            CompletableFuture.anyOf(stored, over).join();
-            if (over.isDone()) {
+        private void swapBuffers() throws IOException {
+            CompletableFuture.anyOf(stored, ended).join();
+            if (ended.isDone()) {
                 throw new ClosedChannelException();
             }
             ByteBuf batch = Unpooled.wrappedBuffer(filling, 0, filledBytes);
@@ -254,33 +254,34 @@ final class PatchSource implements ChunkSource {
         }
 
         private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
-            BitSet wanted = recovery.lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
+            BitSet wanted =
+                    recovery.missingChunks(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
             writing = true;
             parts.disk()
                     .run(
                             () -> store(batch, first, wanted),
                             chunks -> {
                                 if (stage == Stage.RESTORING && !chunks.isEmpty()) {
-                                    report(chunks);
+                                    reportRestored(chunks);
                                 }
                                 done.complete(null);
-                                written();
+                                onWriteEnded();
                             },
                             failure -> {
                                 done.completeExceptionally(failure);
-                                written();
+                                onWriteEnded();
                             });
         }
 
-        private void report(BitSet chunks) {
+        private void reportRestored(BitSet chunks) {
             if (!restoredAny) {
                 restoredAny = true;
-                parts.meter().savings().patched(patchBytes);
+                parts.meter().savings().recordPatchUsed(patchBytes);
             }
             recovery.found(chunks);
         }
 
-        private void written() {
+        private void onWriteEnded() {
             writing = false;
             Runnable next = afterWrite;
             afterWrite = () -> {};
@@ -292,7 +293,7 @@ final class PatchSource implements ChunkSource {
             BitSet valid = new BitSet();
             for (int index : wanted.stream().toArray()) {
                 ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
-                if (pages.isRight(index, content)) {
+                if (pages.matchesDigest(index, content)) {
                     parts.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
                     valid.set(index);
                 }

@@ -23,7 +23,7 @@ public interface PatchSupplier {
     /** Receives the progress of a request. Called on any thread. */
     interface Listener {
         /** Called when this node has been found to have a base, and now waits for the patch. */
-        void expected();
+        void patchExpected();
 
         void arrived(Patch patch);
 

@@ -20,13 +20,13 @@ final class ProgressPublisher {
     private final HotChunks hot;
     private final LongSupplier knownBytes;
     private final VerifiedFile verified;
-    private final Alarm snapshots;
+    private final Alarm snapshotAlarm;
     /** Whether clients read the content while it arrives from other members. */
     private final boolean feedsSink;
 
     private long readableBytes;
     private boolean receiving;
-    private @Nullable MemberState unreported;
+    private @Nullable MemberState unreportedState;
     private volatile TransferSnapshot published;
 
     ProgressPublisher(TransferParts parts, TransferCore core, BulkLinkPorts links, LongSupplier knownBytes) {
@@ -34,30 +34,30 @@ final class ProgressPublisher {
         this.meter = parts.meter();
         this.core = core;
         this.links = links;
-        this.hot = parts.memory().hot;
+        this.hot = parts.memory().cache;
         this.knownBytes = knownBytes;
-        this.verified = parts.file().verified(parts.pages()::digestOf);
-        this.snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
+        this.verified = parts.file().verifyingView(parts.pages()::digestOf);
+        this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
         this.feedsSink = !parts.file().isOriginal() && wiring.listener().sink() != ContentSink.NONE;
         this.published = snapshot();
     }
 
     /** Notifies the sink if the stored prefix of the content has grown. */
     void publishReadable() {
-        if (feedsSink && core.bytesFromBegin() > readableBytes) {
-            readableBytes = core.bytesFromBegin();
-            wiring.listener().sink().readable(verified, readableBytes);
+        if (feedsSink && core.storedPrefixBytes() > readableBytes) {
+            readableBytes = core.storedPrefixBytes();
+            wiring.listener().sink().onReadable(verified, readableBytes);
         }
     }
 
     /** Notifies the sink that the copy is complete. Called on a disk thread. */
     void publishComplete() throws StoreException {
-        wiring.listener().sink().complete(verified, false);
+        wiring.listener().sink().onComplete(verified, false);
     }
 
     /** Schedules a snapshot to be published within {@link BulkSettings#snapshotInterval}. */
     void publishSoon() {
-        snapshots.at(wiring.nanoClock().getAsLong()
+        snapshotAlarm.fireBy(wiring.nanoClock().getAsLong()
                 + wiring.settings().snapshotInterval().toNanos());
     }
 
@@ -68,11 +68,11 @@ final class ProgressPublisher {
     void stateChanged(MemberState state) {
         boolean wasReceiving = receiving;
         receiving = state instanceof MemberState.Receiving;
-        unreported = wasReceiving && receiving ? state : null;
+        unreportedState = wasReceiving && receiving ? state : null;
         if (receiving && feedsSink) {
-            wiring.listener().sink().progressed();
+            wiring.listener().sink().onProgress();
         }
-        if (unreported != null) {
+        if (unreportedState != null) {
             publishSoon();
             return;
         }
@@ -86,8 +86,8 @@ final class ProgressPublisher {
     private void tick() {
         hot.trim();
         publish();
-        MemberState state = unreported;
-        unreported = null;
+        MemberState state = unreportedState;
+        unreportedState = null;
         if (state != null) {
             wiring.listener().stateChanged(state);
         }
@@ -99,7 +99,7 @@ final class ProgressPublisher {
     }
 
     /** Returns the last published snapshot with the current byte counts. Any thread. */
-    TransferSnapshot recount() {
+    TransferSnapshot snapshotWithCurrentCounts() {
         TransferSnapshot last = published;
         return meter.snapshot(
                 wiring.nanoClock().getAsLong(),
@@ -116,13 +116,13 @@ final class ProgressPublisher {
                 wiring.nanoClock().getAsLong(),
                 core.memberState(),
                 knownBytes.getAsLong(),
-                core.isGrowing(),
+                core.isLengthUnknown(),
                 core.stats(),
                 links.count(),
                 hot.heldBytes());
     }
 
     void cancel() {
-        snapshots.cancel();
+        snapshotAlarm.cancel();
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.engine.bulk;
 
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,7 +23,7 @@ final class SameFileSource implements ChunkSource {
     private static final Logger LOG = LoggerFactory.getLogger(SameFileSource.class);
 
     private final TransferParts parts;
-    private final Recovery recovery;
+    private final LocalRecovery recovery;
     private final TransferHeader header;
 
     /** The stored files to compare; non-empty only while the first page is awaited. */
@@ -31,7 +31,7 @@ final class SameFileSource implements ChunkSource {
 
     private boolean stopped;
 
-    SameFileSource(TransferParts parts, Recovery recovery) {
+    SameFileSource(TransferParts parts, LocalRecovery recovery) {
         this.parts = parts;
         this.recovery = recovery;
         this.header = parts.driver().header();
@@ -39,12 +39,12 @@ final class SameFileSource implements ChunkSource {
 
     @Override
     public boolean begin(IncomingFile copy) {
-        if (stopped || recovery.hasFoundAny() || copy.sameLength().isEmpty()) {
+        if (stopped || recovery.hasFoundAny() || copy.filesOfSameLength().isEmpty()) {
             return false;
         }
-        candidates = copy.sameLength();
-        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
-        recovery.callCore((core, now) -> core.pagesWanted(now, 1));
+        candidates = copy.filesOfSameLength();
+        recovery.holdBack(recovery.missingChunks(0, header.chunkCount()));
+        recovery.callCore((core, now) -> core.requestPagesEarly(now, 1));
         pageArrived(0);
         return true;
     }
@@ -58,13 +58,13 @@ final class SameFileSource implements ChunkSource {
         candidates = List.of();
         Pages pages = parts.pages().snapshot();
         parts.disk()
-                .perform(
+                .runAction(
                         () -> files.stream()
                                 .filter(file -> matches(file, pages))
                                 .findFirst()
                                 .ifPresent(parts.file().open()::reuse),
                         recovery::tryNextSource,
-                        recovery::failed);
+                        recovery::reportStoreFailure);
     }
 
     /**
@@ -74,9 +74,9 @@ final class SameFileSource implements ChunkSource {
     private boolean matches(Path file, Pages pages) {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes());
         try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
-            for (int index : new int[] {0, header.pageChunks(0) - 1}) {
-                Positional.read(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
-                if (!pages.isRight(index, chunk)) {
+            for (int index : new int[] {0, header.chunkCountOfPage(0) - 1}) {
+                PositionalIo.read(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                if (!pages.matchesDigest(index, chunk)) {
                     return false;
                 }
             }

@@ -23,11 +23,11 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     private final ChunkMemory memory;
     private final ChunkIntake intake;
     private final ChunkWrites writes;
-    private final Recovery recovery;
+    private final LocalRecovery recovery;
     private final ChunkSender sender;
     private final GrowingContent growing;
     private final ProgressPublisher progress;
-    private @Nullable LoopLoad load;
+    private @Nullable LoopLoad loopLoad;
 
     TransferEffectRunner(
             TransferRunner runner,
@@ -35,7 +35,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             BulkLinkPorts links,
             ChunkIntake intake,
             ChunkWrites writes,
-            Recovery recovery,
+            LocalRecovery recovery,
             ChunkSender sender,
             GrowingContent growing,
             ProgressPublisher progress) {
@@ -60,7 +60,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (port != null && link != null) {
-            send(link, BulkCodec.encode(effect.frame(), port.compression().own(), wiring.allocator()));
+            send(link, BulkCodec.encode(effect.frame(), port.compression().localSupport(), wiring.allocator()));
         }
     }
 
@@ -117,39 +117,40 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     @Override
     public void makePage(TransferEffect.MakePage effect) {
         int page = effect.page();
-        if (file.grows()) {
-            growing.await(page);
+        if (file.isGrowingSource()) {
+            growing.notifyWhenPageReady(page);
             return;
         }
-        new PageHasher(driver.header(), file, page).start(disk, chunks -> pageMade(page, chunks), this::sourceFailed);
+        new PageHasher(driver.header(), file, page)
+                .start(disk, chunks -> onPageHashed(page, chunks), this::sourceFailed);
     }
 
-    private void pageMade(int page, Fingerprints chunks) {
-        pages.keep(page, pages.build(page, chunks));
+    private void onPageHashed(int page, Fingerprints chunks) {
+        pages.hold(page, pages.encodeFromFingerprints(page, chunks));
         if (page < driver.header().pageCount() - 1) {
-            driver.handle((core, now) -> core.pageReady(now, page));
+            driver.handleInput((core, now) -> core.pageReady(now, page));
             return;
         }
         // Check that the original is unchanged before releasing the last page, without which no recipient commits. A
         // later change is harmless, because changed chunks fail verification against the digests.
-        disk.perform(
-                () -> file.checkOriginal(pages),
+        disk.runAction(
+                () -> file.requireOriginalUnchanged(pages),
                 () -> {
-                    wiring.listener().digested(driver.header(), pages.claimedFileDigest());
-                    driver.handle((core, now) -> core.pageReady(now, page));
+                    wiring.listener().contentDigestKnown(driver.header(), pages.claimedFileDigest());
+                    driver.handleInput((core, now) -> core.pageReady(now, page));
                 },
                 this::sourceFailed);
     }
 
     private void sourceFailed(StoreException e) {
-        driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
+        driver.handleInput((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
     }
 
     @Override
     public void finish(TransferEffect.Finish effect) {
-        SourceCheck source = wiring.listener().sourceCheck();
-        CompletableFuture<?> ready = source.ready();
-        Runnable commit = () -> recovery.whenInPlace(() -> writes.whenWritten(() -> commit(source)));
+        AuthenticityCheck source = wiring.listener().authenticityCheck();
+        CompletableFuture<?> ready = source.whenReady();
+        Runnable commit = () -> recovery.finishSources(() -> writes.whenWritten(() -> commit(source)));
         if (ready.isDone()) {
             commit.run();
         } else {
@@ -157,21 +158,21 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         }
     }
 
-    private void commit(SourceCheck source) {
+    private void commit(AuthenticityCheck source) {
         if (driver.isOver()) {
             return;
         }
         TransferHeader exact = driver.header();
-        disk.perform(
+        disk.runAction(
                 () -> {
                     file.check(pages);
-                    source.commit(exact, pages.fileDigest(), () -> {
+                    source.commitIfAuthentic(exact, pages.computeFileDigest(), () -> {
                         progress.publishComplete();
-                        file.finish(wiring.listener()::naming);
+                        file.commit(wiring.listener()::beforeCommit);
                     });
                 },
-                () -> driver.handle(TransferCore::finished),
-                e -> driver.handle((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
+                () -> driver.handleInput(TransferCore::finished),
+                e -> driver.handleInput((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
                         // Other members may depend on this one, so it continues as a pure relay.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
                         : core.finishFailed(now, String.valueOf(e.getMessage()))));
@@ -187,14 +188,14 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     @Override
     public void streamEnds(TransferEffect.StreamEnds effect) {
         TransferHeader exact = driver.header();
-        file.endsAt(exact);
-        pages.endsAt(exact, effect.end());
-        recovery.endsAt(exact);
+        file.pipedInputEnded(exact);
+        pages.pipedInputEnded(exact, effect.end());
+        recovery.pipedInputEnded(exact);
         if (file.isOriginal()) {
-            wiring.listener().digested(exact, pages.claimedFileDigest());
+            wiring.listener().contentDigestKnown(exact, pages.claimedFileDigest());
         }
         progress.publish();
-        wiring.listener().streamEnded();
+        wiring.listener().pipedInputEnded();
     }
 
     @Override
@@ -206,18 +207,18 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void linkDone(TransferEffect.LinkDone effect) {
         BulkLinkPort port = links.get(effect.link());
         if (port != null) {
-            wiring.listener().linkDone(port.peer());
+            wiring.listener().linkNoLongerNeeded(port.peer());
         }
     }
 
     @Override
     public void linksWanted(TransferEffect.LinksWanted effect) {
-        wiring.listener().linksWanted();
+        wiring.listener().supplierLinksWanted();
     }
 
     @Override
-    public void peersWanted(TransferEffect.PeersWanted effect) {
-        wiring.listener().peersWanted();
+    public void pullPeersWanted(TransferEffect.PullPeersWanted effect) {
+        wiring.listener().pullPeersWanted();
     }
 
     @Override
@@ -230,21 +231,21 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (!isCpuBound() && port != null && link != null && !port.isCpuBound() && link.isPathLimited()) {
-            driver.batch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
+            driver.handleInBatch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
         }
     }
 
     private boolean isCpuBound() {
         long nowNanos = System.nanoTime();
-        if (load == null) {
-            load = new LoopLoad(nowNanos, CpuDemand.ofCurrentThread()::nanos);
+        if (loopLoad == null) {
+            loopLoad = new LoopLoad(nowNanos, CpuDemand.ofCurrentThread()::nanos);
         }
-        return load.isCpuBound(nowNanos);
+        return loopLoad.isCpuBound(nowNanos);
     }
 
     @Override
     public void measured(TransferEffect.Measured effect) {
-        wiring.listener().measured(effect.rate());
+        wiring.listener().accessRateMeasured(effect.rate());
     }
 
     @Override

@@ -62,17 +62,17 @@ final class TransferFile {
 
     private final ByteBufAllocator allocator;
     private final @Nullable ChunkFile source;
-    private final boolean grows;
+    private final boolean isGrowingSource;
 
     private final @Nullable Path directory;
     private final PartialCopyCleaner cleaner;
     private final DirectoryStore directories;
     private final FileOpener opener;
     private final ChunkChecksums checksums = new ChunkChecksums();
-    private volatile CommitGuard admission = CommitGuard.ALWAYS;
-    private volatile DiskBudget budget = DiskBudget.plain();
+    private volatile CommitGuard commitGuard = CommitGuard.ALWAYS;
+    private volatile DiskBudget budget = DiskBudget.withoutLimits();
     /** Whether the copy is only relayed, and is never committed. Set before the first use. */
-    private boolean unnamed;
+    private boolean relayOnly;
 
     private @Nullable IncomingFile copy;
     private @Nullable StoreException failure;
@@ -82,7 +82,7 @@ final class TransferFile {
             TransferHeader header,
             ByteBufAllocator allocator,
             @Nullable ChunkFile source,
-            boolean grows,
+            boolean isGrowingSource,
             @Nullable Path directory,
             PartialCopyCleaner cleaner,
             DirectoryStore directories,
@@ -90,7 +90,7 @@ final class TransferFile {
         this.header = header;
         this.allocator = allocator;
         this.source = source;
-        this.grows = grows;
+        this.isGrowingSource = isGrowingSource;
         this.directory = directory;
         this.cleaner = cleaner;
         this.directories = directories;
@@ -122,14 +122,15 @@ final class TransferFile {
     }
 
     /** As {@link #copy}, for a copy that this node keeps only to relay it. */
-    static TransferFile unnamed(TransferHeader header, Path directory, FileOpener opener, ByteBufAllocator allocator) {
+    static TransferFile relayOnly(
+            TransferHeader header, Path directory, FileOpener opener, ByteBufAllocator allocator) {
         TransferFile file = copy(header, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, opener, allocator);
-        file.unnamed = true;
+        file.relayOnly = true;
         return file;
     }
 
     /** As {@link #copy}, for content that this node downloads from an origin. */
-    static TransferFile growing(
+    static TransferFile forDownload(
             TransferHeader header,
             Path directory,
             PartialCopyCleaner cleaner,
@@ -139,33 +140,33 @@ final class TransferFile {
     }
 
     /** Sets the guard that decides whether the copy may be committed. Call before {@link #open}; any thread. */
-    TransferFile admittedBy(CommitGuard guard) {
-        admission = guard;
+    TransferFile setCommitGuard(CommitGuard guard) {
+        commitGuard = guard;
         return this;
     }
 
     /**
      * Sets the disk budget, which decides whether there is room for the copy. Call before {@link #open}; any thread.
      */
-    void within(DiskBudget nodeBudget) {
+    void setDiskBudget(DiskBudget nodeBudget) {
         budget = nodeBudget;
     }
 
     /** Replaces the header when the exact length of piped input is known. May be called on any thread. */
-    void endsAt(TransferHeader exact) {
+    void pipedInputEnded(TransferHeader exact) {
         header = exact;
     }
 
     /** Whether this node sends content while it reads it from a pipe or downloads it. Stays true after all content has arrived. */
-    boolean grows() {
-        return grows;
+    boolean isGrowingSource() {
+        return isGrowingSource;
     }
 
     /**
      * Returns a view of the copy that verifies each chunk as it is read, for use by this node's clients. Closing the
      * view has no effect.
      */
-    VerifiedFile verified(VerifiedFile.ChunkDigests digests) {
+    VerifiedFile verifyingView(VerifiedFile.ChunkDigests digests) {
         ChunkFile chunks = new ChunkFile() {
             @Override
             public void read(long position, int length, ByteBuf into) throws StoreException {
@@ -183,7 +184,7 @@ final class TransferFile {
     }
 
     boolean isOriginal() {
-        return source != null || grows;
+        return source != null || isGrowingSource;
     }
 
     /**
@@ -210,14 +211,18 @@ final class TransferFile {
         return copy;
     }
 
-    private IncomingFile create(Path in) throws StoreException {
-        if (unnamed) {
+    private IncomingFile create(Path targetDirectory) throws StoreException {
+        if (relayOnly) {
             return IncomingFile.unnamed(
-                    in, header.fileBytes(), header.kind().sendsChunks() ? header.bytesMin() : 0, opener, budget);
+                    targetDirectory,
+                    header.fileBytes(),
+                    header.kind().sendsChunks() ? header.bytesMin() : 0,
+                    opener,
+                    budget);
         }
-        cleaner.sweep(in);
-        admission.require();
-        IncomingFile file = destination(in).open(cleaner.areKept());
+        cleaner.sweep(targetDirectory);
+        commitGuard.checkAllowed();
+        IncomingFile file = destination(targetDirectory).open(cleaner.keepsPartialCopies());
         if (needsReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
             file.watch();
         }
@@ -230,7 +235,7 @@ final class TransferFile {
      * A dry run, which sends only digests, has no chunks.
      */
     private boolean needsReadBack() {
-        return !unnamed
+        return !relayOnly
                 && header.kind().sendsChunks()
                 && header.kind().cacheKey().isEmpty();
     }
@@ -271,10 +276,10 @@ final class TransferFile {
      * Syncs the chunks that have been stored so far. A failure is final, because the kernel reports it only once, and
      * a later sync would succeed without the data.
      */
-    void writeBack() throws StoreException {
+    void sync() throws StoreException {
         try {
-            if (!unnamed) {
-                open().writeBack();
+            if (!relayOnly) {
+                open().syncData();
             }
         } catch (StoreException e) {
             synchronized (this) {
@@ -298,7 +303,7 @@ final class TransferFile {
      * @param pages used to build the file's only digest page
      * @return that page, which has not yet been added to {@code pages}
      */
-    byte[] fill(byte[] content, Pages pages) throws StoreException {
+    byte[] storeInlineContent(byte[] content, Pages pages) throws StoreException {
         List<ByteBuf> frames = new ArrayList<>();
         Fingerprints chunks = new Fingerprints(header.chunkCount());
         for (int index = 0; index < header.chunkCount(); index++) {
@@ -308,9 +313,9 @@ final class TransferFile {
             chunks.set(index, content(frame));
             frames.add(frame);
         }
-        byte[] page = pages.build(0, chunks);
+        byte[] page = pages.encodeFromFingerprints(0, chunks);
         Optional<ExistingFile> existing = open().existing();
-        if (existing.isPresent() && existing.get().is(content)) {
+        if (existing.isPresent() && existing.get().verifyEquals(content)) {
             return page;
         }
         for (int index = 0; index < frames.size(); index++) {
@@ -327,31 +332,32 @@ final class TransferFile {
      * @param pages must hold the pages of all these chunks
      * @return the valid chunks
      */
-    BitSet verifyStored(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
+    BitSet verifyStored(Map<Integer, Pages.ChunkVerifier> chunks, Pages pages) throws StoreException {
         IncomingFile store = open();
         BitSet validChunks = new BitSet();
         Optional<ExistingFile> existing = store.existing();
         PositionalRead reading =
                 existing.<PositionalRead>map(file -> file::readUnverified).orElse(store::read);
         chunks.forEach((index, check) -> {
-            Pages.ChunkCheck recording = frame -> {
+            Pages.ChunkVerifier recording = frame -> {
                 boolean valid = check.matches(frame);
                 if (valid && existing.isEmpty()) {
                     recordChecksum(index, content(frame));
                 }
                 return valid;
             };
-            if (isRight(index, reading, recording)) {
+            if (isStoredChunkValid(index, reading, recording)) {
                 validChunks.set(index);
                 existing.ifPresentOrElse(
-                        file -> file.found(index), () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
+                        file -> file.markVerified(index),
+                        () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
             }
         });
         return validChunks;
     }
 
-    private Destination destination(Path in) {
-        return Destination.of(in, header, directories, opener).within(budget);
+    private Destination destination(Path targetDirectory) {
+        return Destination.of(targetDirectory, header, directories, opener).withBudget(budget);
     }
 
     /**
@@ -359,7 +365,7 @@ final class TransferFile {
      * has found a stored file of the same length whose sampled chunks match the transfer's digests, that file is used.
      * Otherwise {@link Destination#previousVersion} chooses the version. The caller closes the result.
      */
-    Optional<SourceContent> previous() throws StoreException {
+    Optional<SourceContent> openPreviousVersion() throws StoreException {
         Path target = open().target();
         Optional<Path> matchingFile = open().reused();
         try {
@@ -371,7 +377,7 @@ final class TransferFile {
         }
     }
 
-    private boolean isRight(int index, PositionalRead reading, Pages.ChunkCheck check) {
+    private boolean isStoredChunkValid(int index, PositionalRead reading, Pages.ChunkVerifier check) {
         try {
             ByteBuf frame = read(index, reading);
             try {
@@ -392,22 +398,22 @@ final class TransferFile {
      * @param pages must hold the pages of all these chunks
      * @return whether more chunks remain to be copied
      */
-    boolean copyOver(long bytes, Pages pages) throws StoreException {
+    boolean copyFromExistingFile(long bytes, Pages pages) throws StoreException {
         ExistingFile existing = open().existing().orElse(null);
         long room = bytes;
         int index = existing == null ? -1 : existing.nextToCopy();
         while (existing != null && index >= 0 && room > 0) {
-            copyOver(index, existing, pages);
+            copyFromExistingFile(index, existing, pages);
             room -= header.chunkLength(index);
             index = existing.nextToCopy();
         }
         return index >= 0;
     }
 
-    private void copyOver(int index, ExistingFile existing, Pages pages) throws StoreException {
+    private void copyFromExistingFile(int index, ExistingFile existing, Pages pages) throws StoreException {
         ByteBuf frame = read(index, existing::readUnverified);
         try {
-            if (!pages.checkOf(index).matches(frame)) {
+            if (!pages.verifierOf(index).matches(frame)) {
                 throw new StoreException(
                         StoreException.Kind.SOURCE_CHANGED,
                         "the previous version of " + header.fileName()
@@ -417,7 +423,7 @@ final class TransferFile {
         } finally {
             frame.release();
         }
-        existing.copied(index);
+        existing.markCopied(index);
     }
 
     /** Reads a chunk into a new frame, which the caller releases. */
@@ -457,12 +463,13 @@ final class TransferFile {
      *
      * @param pages must hold all pages
      */
-    void checkOriginal(Pages pages) throws StoreException {
-        if (source instanceof OriginalWatch original) {
-            long end = original.doubtfulBytes();
+    void requireOriginalUnchanged(Pages pages) throws StoreException {
+        if (source instanceof ChangeTrackingReader original) {
+            long end = original.bytesToRecheck();
             IntStream chunks = IntStream.range(0, header.chunkCount()).takeWhile(n -> header.chunkOffset(n) < end);
-            BiPredicate<Integer, ByteBuf> isUnchanged =
-                    header.supportsDelta() ? (n, read) -> ChunkSums.of(read) == pages.sumsOf(n) : pages::isRight;
+            BiPredicate<Integer, ByteBuf> isUnchanged = header.supportsDelta()
+                    ? (n, read) -> ChunkSums.of(read) == pages.checksumsOf(n)
+                    : pages::matchesDigest;
             ByteBuf buffer = allocator.directBuffer(header.chunkBytes());
             try {
                 original.content().requireUnchanged(chunks, header.chunkBytes(), buffer, isUnchanged);
@@ -479,7 +486,7 @@ final class TransferFile {
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */
     void check(Pages pages) throws StoreException {
-        if (header.pageCount() > 0 && !Arrays.equals(pages.fileDigest(), pages.claimedFileDigest())) {
+        if (header.pageCount() > 0 && !Arrays.equals(pages.computeFileDigest(), pages.claimedFileDigest())) {
             throw new StoreException(
                     StoreException.Kind.IO,
                     "the digest of " + header.fileName() + " does not match the source's; send it again");
@@ -491,7 +498,7 @@ final class TransferFile {
 
     private void readBack(Pages pages) throws StoreException {
         IncomingFile store = open();
-        if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
+        if (store.existing().filter(ExistingFile::isIdentical).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
         }
         // Always read the first chunk. It reveals that another program has emptied or overwritten the file, which the
@@ -513,7 +520,7 @@ final class TransferFile {
         } catch (StoreException e) {
             throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
         }
-        if (!ChunkChecksums.matches(checksums.find(index), chunk) && !pages.isRight(index, chunk)) {
+        if (!ChunkChecksums.matches(checksums.find(index), chunk) && !pages.matchesDigest(index, chunk)) {
             throw new StoreException(
                     StoreException.Kind.COPY_DAMAGED,
                     "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
@@ -525,18 +532,18 @@ final class TransferFile {
      * Makes the complete copy durable and commits it under its final name, unless the copy is only relayed. The
      * listener is called just before the commit.
      */
-    void finish(CommitListener naming) throws StoreException {
+    void commit(CommitListener listener) throws StoreException {
         IncomingFile store = open();
         if (!header.kind().announcesLength()) {
-            store.endsAt(header.fileBytes());
+            store.setFinalLength(header.fileBytes());
         }
-        if (!unnamed) {
-            store.finish(header.metadata(), naming, admission);
+        if (!relayOnly) {
+            store.finish(header.metadata(), listener, commitGuard);
         }
     }
 
     /** Discards an invalid copy, so that no later transfer resumes it. */
-    synchronized void forget() throws StoreException {
+    synchronized void discardCopy() throws StoreException {
         if (copy != null) {
             copy.discard();
         }
@@ -554,9 +561,9 @@ final class TransferFile {
     }
 
     /** As {@link #close}, but keeps an unfinished copy for resumption, if partial copies are kept at all. */
-    synchronized void keep() throws StoreException {
+    synchronized void closeKeepingPartialCopy() throws StoreException {
         if (copy != null && !closed) {
-            copy.keep();
+            copy.closeForResumption();
         }
         close();
     }

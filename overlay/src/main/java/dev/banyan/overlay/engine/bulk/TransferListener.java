@@ -20,7 +20,7 @@ public interface TransferListener {
     void stateChanged(MemberState state);
 
     /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
-    void measured(AccessRate rate);
+    void accessRateMeasured(AccessRate rate);
 
     /** Requests a slot, a period in which the transfer may use the cross-site bandwidth. {@link TransferRunner#slotGranted} responds. */
     void slotWanted(SiteSlot.Request request);
@@ -37,7 +37,7 @@ public interface TransferListener {
     }
 
     /** Returns the supplier of the transfer's patch. Called once, by the thread that creates the runner. */
-    default PatchSupplier patches() {
+    default PatchSupplier patchSupplier() {
         return PatchSupplier.NONE;
     }
 
@@ -45,16 +45,16 @@ public interface TransferListener {
      * Returns the guard that decides whether the received file may be committed. Called once, by the thread that
      * creates the runner.
      */
-    default CommitGuard admission() {
+    default CommitGuard commitGuard() {
         return CommitGuard.ALWAYS;
     }
 
-    /** Called on the disk pool just before the received content is committed; see {@link CommitListener#about}. */
-    default void naming(Path target, Path what, boolean wasThere) throws StoreException {}
+    /** Called on the disk pool just before the received content is committed; see {@link CommitListener#beforeCommit}. */
+    default void beforeCommit(Path target, Path currentPath, boolean wasThere) throws StoreException {}
 
     /** Returns the check that verifies the content's authenticity before the content is committed. */
-    default SourceCheck sourceCheck() {
-        return SourceCheck.NONE;
+    default AuthenticityCheck authenticityCheck() {
+        return AuthenticityCheck.NONE;
     }
 
     /**
@@ -64,10 +64,10 @@ public interface TransferListener {
      * @param exact the header with the final length
      * @param digest the digest of all chunk digests; empty for an empty file
      */
-    default void digested(TransferHeader exact, byte[] digest) {}
+    default void contentDigestKnown(TransferHeader exact, byte[] digest) {}
 
     /** Called when this node has learnt the final length of piped input. */
-    default void streamEnded() {}
+    default void pipedInputEnded() {}
 
     /** Called when a bulk link to a peer has opened, regardless of which end dialled it. */
     void linkOpened(NodeId peer);
@@ -83,13 +83,13 @@ public interface TransferListener {
     /**
      * Called when a bulk link that this node has dialled is no longer needed, because both ends have the whole file.
      */
-    void linkDone(NodeId peer);
+    void linkNoLongerNeeded(NodeId peer);
 
     /** Requests links to peers that can supply chunks, because this node cannot store the file and lacks chunks that it must forward. */
-    void linksWanted();
+    void supplierLinksWanted();
 
     /** Requests links to additional members (pull peers), because this node has begun to request chunks outside the planned trees. */
-    default void peersWanted() {}
+    default void pullPeersWanted() {}
 
     /** Requests parallel links to this peer, because packet loss limits the rate of a single link. */
     default void parallelLinksWanted(NodeId peer) {}

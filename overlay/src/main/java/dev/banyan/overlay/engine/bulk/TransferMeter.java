@@ -12,11 +12,11 @@ import java.util.TreeMap;
  * snapshots on other threads.
  */
 final class TransferMeter {
-    private static final double RATE_SPAN_SECONDS = 1.0;
+    private static final double RATE_TIME_CONSTANT_SECONDS = 1.0;
 
     private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
     private final Map<NodeId, Inflow> inflows = new TreeMap<>();
-    private final Map<NodeId, TransferSnapshot.Exported> exportedPerPeer = new TreeMap<>();
+    private final Map<NodeId, TransferSnapshot.Exported> crossSiteSentPerPeer = new TreeMap<>();
     private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
     private final TransferSavings savings;
@@ -43,8 +43,8 @@ final class TransferMeter {
      * Counts valid chunks that were recovered from local data ({@link ChunkSource}) instead of being received from a
      * peer.
      */
-    synchronized void resumed(long bytes, int chunks) {
-        savings.found(bytes);
+    synchronized void countRecovered(long bytes, int chunks) {
+        savings.countRecovered(bytes);
         resumedBytes += bytes;
         resumedChunks += chunks;
         addVerified(bytes, chunks);
@@ -56,7 +56,7 @@ final class TransferMeter {
         verifiedChunks += chunks;
     }
 
-    synchronized void verified(long nowNanos, int bytes) {
+    synchronized void countVerifiedChunk(long nowNanos, int bytes) {
         if (verifiedChunks > resumedChunks) {
             longestGapNanos = Math.max(longestGapNanos, nowNanos - lastVerifiedNanos);
         }
@@ -65,16 +65,16 @@ final class TransferMeter {
         verifiedBytes += bytes;
     }
 
-    synchronized void sent(BulkLinkPort port, int bytes, int wireBytes) {
+    synchronized void countSent(BulkLinkPort port, int bytes, int wireBytes) {
         sentBytes += bytes;
         sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
         crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
-        port.otherSite()
-                .ifPresent(site -> exportedPerPeer.merge(
+        port.remoteSite()
+                .ifPresent(site -> crossSiteSentPerPeer.merge(
                         port.peer(), new TransferSnapshot.Exported(wireBytes, site), TransferSnapshot.Exported::plus));
     }
 
-    synchronized void received(BulkLinkPort port, int wireBytes) {
+    synchronized void countReceived(BulkLinkPort port, int wireBytes) {
         Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
         inflow.bytes += wireBytes;
         inflow.crossSite |= port.isRemote();
@@ -85,7 +85,7 @@ final class TransferMeter {
         return (long) sentRate.peakPerSecond;
     }
 
-    synchronized void malformed() {
+    synchronized void countMalformedFrame() {
         malformedFrames++;
     }
 
@@ -117,7 +117,7 @@ final class TransferMeter {
                 hotBytes,
                 Duration.ofNanos(longestGapNanos),
                 receivedPerPeer,
-                exportedPerPeer,
+                crossSiteSentPerPeer,
                 crossSiteSentBytes,
                 crossSiteReceivedBytes,
                 savings.snapshot());
@@ -144,7 +144,7 @@ final class TransferMeter {
             } else if (seconds <= 0) {
                 return perSecond;
             } else {
-                double weight = 1 - Math.exp(-seconds / RATE_SPAN_SECONDS);
+                double weight = 1 - Math.exp(-seconds / RATE_TIME_CONSTANT_SECONDS);
                 perSecond += weight * ((newCount - count) / seconds - perSecond);
                 peakPerSecond = Math.max(peakPerSecond, perSecond);
             }

@@ -78,7 +78,7 @@ public final class TransferRunner {
             TransferListener listener) {}
 
     /** A batch of disk writes is at most the window divided by this number, so that it cannot stall a sending peer. */
-    private static final int WINDOW_PARTS = 16;
+    private static final int WRITE_BATCHES_PER_WINDOW = 16;
 
     private final Wiring wiring;
     private final CoreDriver driver;
@@ -91,7 +91,7 @@ public final class TransferRunner {
     private final BulkLinkPorts links;
     private final ProgressPublisher progress;
     private final GrowingContent growing;
-    private final Recovery recovery;
+    private final LocalRecovery recovery;
     private final TransferSampler sampler;
     private final TransferEffectRunner effects;
     /** Null unless the transfer is a dry run. */
@@ -107,13 +107,16 @@ public final class TransferRunner {
     private TransferRunner(Wiring wiring, TransferCore core, TransferFile file, LongSupplier knownBytes) {
         this.wiring = wiring;
         this.file = file;
-        file.within(wiring.budget());
-        driver = new CoreDriver(wiring, core, this::apply, this::settled, this::end);
+        file.setDiskBudget(wiring.budget());
+        driver = new CoreDriver(wiring, core, this::apply, this::publishProgress, this::end);
         boolean isSmall = core.header().fileBytes() <= TransferHeader.SMALL_BYTES_MAX;
-        disk = new DiskQueue(isSmall ? wiring.disk().forSmallContent() : wiring.disk(), wiring.loop(), driver::crash);
+        disk = new DiskQueue(
+                isSmall ? wiring.disk().forSmallContent() : wiring.disk(),
+                wiring.loop(),
+                driver::failWithInternalError);
         pages = new Pages(core.header());
         TransferMeter meter = new TransferMeter(new TransferSavings());
-        memory = new ChunkMemory(wiring.hot(), core::isOwed);
+        memory = new ChunkMemory(wiring.hot(), core::isAwaitedByPeer);
         TransferParts parts = new TransferParts(wiring, driver, file, disk, pages, memory, meter);
         writes = new ChunkWrites(
                 core.header(),
@@ -123,7 +126,7 @@ public final class TransferRunner {
                 pages,
                 this::chunkStored,
                 this::storeFailed,
-                pace(wiring.settings(), core.windowBytes()),
+                batchLimits(wiring.settings(), core.windowBytes()),
                 wiring.loop(),
                 wiring.nanoClock());
         intake = new ChunkIntake(parts, writes, core::lacksChunks);
@@ -132,13 +135,13 @@ public final class TransferRunner {
         progress = new ProgressPublisher(parts, core, links, knownBytes);
         growing = new GrowingContent(parts, progress);
         sampler = new TransferSampler(parts, links, growing, progress::snapshot);
-        recovery = new Recovery(parts, core::lacks);
+        recovery = new LocalRecovery(parts, core::lacks);
         effects = new TransferEffectRunner(this, parts, links, intake, writes, recovery, sender, growing, progress);
     }
 
-    private static ChunkWrites.Pace pace(BulkSettings settings, long windowBytes) {
-        return new ChunkWrites.Pace(
-                Math.min(settings.writeTogetherBytes(), windowBytes / WINDOW_PARTS),
+    private static ChunkWrites.BatchLimits batchLimits(BulkSettings settings, long windowBytes) {
+        return new ChunkWrites.BatchLimits(
+                Math.min(settings.writeTogetherBytes(), windowBytes / WRITE_BATCHES_PER_WINDOW),
                 settings.writeWithin().toNanos());
     }
 
@@ -154,16 +157,16 @@ public final class TransferRunner {
             throw new IllegalArgumentException("the header of " + header.id() + " announces " + header.fileBytes()
                     + " bytes, but " + source.path() + " has " + source.sizeBytes());
         }
-        OriginalWatch original = new OriginalWatch(source);
+        ChangeTrackingReader original = new ChangeTrackingReader(source);
         TransferFile file = TransferFile.original(header, original, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         if (header.pageCount() == 0) {
-            runner.driver.execute(() -> wiring.listener().digested(header, new byte[0]));
+            runner.driver.execute(() -> wiring.listener().contentDigestKnown(header, new byte[0]));
         } else if (original.needsFlush()) {
             var unused = wiring.loop()
                     .schedule(
                             () -> wiring.disk().offer(original::flush),
-                            OriginalWatch.FLUSH_DELAY_MILLIS,
+                            ChangeTrackingReader.FLUSH_DELAY_MILLIS,
                             TimeUnit.MILLISECONDS);
         }
         runner.driver.submit(TransferCore::tick);
@@ -186,7 +189,7 @@ public final class TransferRunner {
             Path directory,
             Optional<InlineContent> content,
             CompletionStage<?> earlierCopiesClosed) {
-        TransferRunner runner = receiver(wiring, core, directory);
+        TransferRunner runner = newReceiver(wiring, core, directory);
         earlierCopiesClosed.thenRun(() -> runner.driver.execute(() -> runner.openCopy(content)));
         return runner;
     }
@@ -204,8 +207,8 @@ public final class TransferRunner {
             Path directory,
             CompletionStage<?> earlierCopiesClosed,
             Consumer<DownloadWriter> fetch) {
-        TransferFile file =
-                TransferFile.growing(core.header(), directory, wiring.cleaner(), wiring.opener(), wiring.allocator());
+        TransferFile file = TransferFile.forDownload(
+                core.header(), directory, wiring.cleaner(), wiring.opener(), wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         earlierCopiesClosed.thenRun(() -> runner.driver.execute(() -> {
             if (!runner.driver.isOver()) {
@@ -215,7 +218,7 @@ public final class TransferRunner {
                         wiring.allocator(),
                         wiring.listener().sink(),
                         runner.growing.downloadListener(runner::downloadFailed)));
-                runner.driver.handle(TransferCore::tick);
+                runner.driver.handleInput(TransferCore::tick);
             }
         }));
         return runner;
@@ -230,8 +233,8 @@ public final class TransferRunner {
         TransferFile file = TransferFile.original(core.header(), stream, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file, stream::sizeBytes);
         runner.driver.execute(() -> {
-            stream.attach(runner.growing.streamListener());
-            runner.driver.handle(TransferCore::tick);
+            stream.attach(runner.growing.pipedInputListener());
+            runner.driver.handleInput(TransferCore::tick);
         });
         return runner;
     }
@@ -243,33 +246,33 @@ public final class TransferRunner {
      * @param directory the directory in which the file would be stored
      */
     public static TransferRunner dryRun(Wiring wiring, TransferCore core, Path directory) {
-        TransferRunner runner = receiver(wiring, core, directory);
+        TransferRunner runner = newReceiver(wiring, core, directory);
         DryRunReceiver dryRun = new DryRunReceiver(
                 core.header(),
                 Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM)
-                        .within(wiring.budget()),
+                        .withBudget(wiring.budget()),
                 runner.disk,
                 runner.pages,
-                runner.driver::handle,
+                runner.driver::handleInput,
                 wiring.listener()::stateChanged);
         runner.dryRun = dryRun;
         runner.driver.execute(dryRun::begin);
         return runner;
     }
 
-    private static TransferRunner receiver(Wiring wiring, TransferCore core, Path directory) {
+    private static TransferRunner newReceiver(Wiring wiring, TransferCore core, Path directory) {
         TransferFile file = TransferFile.copy(
                 core.header(), directory, wiring.cleaner(), wiring.directories(), wiring.opener(), wiring.allocator());
         return new TransferRunner(
-                wiring, core, file.admittedBy(wiring.listener().admission()));
+                wiring, core, file.setCommitGuard(wiring.listener().commitGuard()));
     }
 
     /** Takes part in a transfer without storing the file. This member reports the transfer as failed, with the given reason. */
-    public static TransferRunner relay(Wiring wiring, TransferCore core, String reason) {
-        TransferRunner runner = receiver(wiring, core, Path.of("."));
+    public static TransferRunner relayFromMemory(Wiring wiring, TransferCore core, String reason) {
+        TransferRunner runner = newReceiver(wiring, core, Path.of("."));
         runner.driver.execute(() -> {
             runner.storeFailed(reason);
-            runner.driver.handle(TransferCore::tick);
+            runner.driver.handleInput(TransferCore::tick);
         });
         return runner;
     }
@@ -280,8 +283,8 @@ public final class TransferRunner {
      * @param directory holds the file until the transfer ends; if the file cannot be stored there, the node relays from
      *     memory
      */
-    public static TransferRunner spool(Wiring wiring, TransferCore core, Path directory) {
-        TransferFile file = TransferFile.unnamed(core.header(), directory, wiring.opener(), wiring.allocator());
+    public static TransferRunner relayViaTemporaryFile(Wiring wiring, TransferCore core, Path directory) {
+        TransferFile file = TransferFile.relayOnly(core.header(), directory, wiring.opener(), wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         runner.driver.execute(() -> runner.openCopy(Optional.empty()));
         return runner;
@@ -297,13 +300,13 @@ public final class TransferRunner {
     }
 
     /** As {@link #linkListener}, for a peer in another site; {@code limit} paces all cross-site chunks of this node. */
-    public LinkListener crossSiteListener(NodeId peer, LinkRole role, Site site, Pacer limit) {
-        return links.newPort(peer, role, Optional.of(new BulkLinkPort.Remote(site, limit)));
+    public LinkListener crossSiteLinkListener(NodeId peer, LinkRole role, Site site, Pacer limit) {
+        return links.newPort(peer, role, Optional.of(new BulkLinkPort.CrossSitePeer(site, limit)));
     }
 
     /** Applies the planned parent of each stripe; empty where the plan names none. */
-    public void planned(List<Optional<NodeId>> parents) {
-        driver.submit((core, now) -> core.planned(now, parents));
+    public void setPlannedParents(List<Optional<NodeId>> parents) {
+        driver.submit((core, now) -> core.setPlannedParents(now, parents));
     }
 
     /** Changes this node's send limit for the transfer; 0 for no limit. */
@@ -311,8 +314,8 @@ public final class TransferRunner {
         wiring.limit().rate(bitsPerSecond);
     }
 
-    public void crossSiteLimited(long bitsPerSecond) {
-        driver.submit((core, now) -> core.crossSiteLimited(now, bitsPerSecond));
+    public void setCrossSiteLimit(long bitsPerSecond) {
+        driver.submit((core, now) -> core.setCrossSiteLimit(now, bitsPerSecond));
     }
 
     /** Grants the transfer a slot, in response to {@link TransferListener#slotWanted}. */
@@ -330,12 +333,12 @@ public final class TransferRunner {
     }
 
     /** Returns the last reported statistics with current byte counts, which on a source include every chunk that a peer can have received. */
-    public TransferSnapshot recount() {
-        return progress.recount();
+    public TransferSnapshot snapshotWithCurrentCounts() {
+        return progress.snapshotWithCurrentCounts();
     }
 
     public void closeLinks(NodeId peer, String reason) {
-        driver.execute(() -> links.closeTo(peer, reason));
+        driver.execute(() -> links.closeLinksTo(peer, reason));
     }
 
     /** Ends the transfer at this node: an unfinished copy is removed, all links are closed. */
@@ -352,7 +355,7 @@ public final class TransferRunner {
         ending = true;
         driver.execute(() -> {
             keepsCopy = true;
-            driver.handle((core, now) -> core.cancelled(now, reason));
+            driver.handleInput((core, now) -> core.cancelled(now, reason));
         });
     }
 
@@ -368,7 +371,7 @@ public final class TransferRunner {
         effect.accept(effects);
     }
 
-    private void settled() {
+    private void publishProgress() {
         progress.publishReadable();
         progress.publishSoon();
     }
@@ -381,24 +384,24 @@ public final class TransferRunner {
     }
 
     private void chunkStored(int index) {
-        driver.batch((core, now) -> core.chunkStored(now, index));
+        driver.handleInBatch((core, now) -> core.chunkStored(now, index));
     }
 
     private void storeFailed(String reason) {
-        driver.handle((core, now) -> core.storeFailed(now, reason));
+        driver.handleInput((core, now) -> core.storeFailed(now, reason));
     }
 
     private void downloadFailed(String reason, boolean keepsPartial) {
         keepsCopy = keepsPartial;
-        driver.handle((core, now) -> core.sourceFailed(now, reason));
+        driver.handleInput((core, now) -> core.sourceFailed(now, reason));
     }
 
     private void openCopy(Optional<InlineContent> content) {
         if (driver.isOver()) {
             return;
         }
-        content.ifPresentOrElse(recovery::fill, recovery::begin);
-        driver.handle(TransferCore::tick);
+        content.ifPresentOrElse(recovery::storeInlineContent, recovery::begin);
+        driver.handleInput(TransferCore::tick);
     }
 
     private void end() {
@@ -425,8 +428,8 @@ public final class TransferRunner {
      * download that can be resumed.
      */
     void closeFile() {
-        disk.perform(
-                keepsCopy ? file::keep : file::close,
+        disk.runAction(
+                keepsCopy ? file::closeKeepingPartialCopy : file::close,
                 () -> {},
                 e -> LOG.warn("transfer {}: {}", header().id(), e.getMessage()));
     }

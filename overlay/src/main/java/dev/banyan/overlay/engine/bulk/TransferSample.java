@@ -25,7 +25,7 @@ public record TransferSample(
         long sentBytesPerSecond,
         long peakSentBytesPerSecond,
         List<Peer> peers) {
-    private static final Pattern WORD = Pattern.compile("\\p{Graph}{0,255}");
+    private static final Pattern PRINTABLE_NAME = Pattern.compile("\\p{Graph}{0,255}");
 
     /** The sample of a node on which the transfer does not run. */
     public static final TransferSample NONE = new TransferSample(0, 0, "", "", 0, 0, List.of());
@@ -39,12 +39,12 @@ public record TransferSample(
 
     public TransferSample {
         peers = List.copyOf(peers);
-        requireWord(receiveLimit);
+        requirePrintableName(receiveLimit);
     }
 
     /** Validates a name, because names from other nodes are printed on terminals. */
-    private static void requireWord(String name) {
-        if (!WORD.matcher(name).matches()) {
+    private static void requirePrintableName(String name) {
+        if (!PRINTABLE_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("a name in a sample must have at most 255 visible ASCII characters");
         }
     }
@@ -60,8 +60,8 @@ public record TransferSample(
     public record Peer(
             String name, long receivedBytesPerSecond, long sentBytesPerSecond, boolean backlogged, String sendLimit) {
         public Peer {
-            requireWord(name);
-            requireWord(sendLimit);
+            requirePrintableName(name);
+            requirePrintableName(sendLimit);
         }
     }
 }

@@ -48,7 +48,7 @@ final class TransferSampler {
     private final Supplier<TransferSnapshot> snapshots;
     private long inboundSlotEndNanos = Long.MIN_VALUE;
     private long outboundSlotEndNanos = Long.MIN_VALUE;
-    private @Nullable Window window;
+    private @Nullable SampleInProgress window;
 
     TransferSampler(
             TransferParts parts, BulkLinkPorts ports, GrowingContent growing, Supplier<TransferSnapshot> snapshots) {
@@ -71,7 +71,7 @@ final class TransferSampler {
     /** Takes a sample, which completes after about a second. Concurrent requests share one sample. */
     CompletionStage<TransferSample> sample(LinkService links) {
         if (window == null || window.result.isDone()) {
-            window = new Window(links);
+            window = new SampleInProgress(links);
             window.pollLater();
         }
         return window.result;
@@ -82,7 +82,7 @@ final class TransferSampler {
     }
 
     /** Counts the polls at which each condition held. */
-    private static final class Tally {
+    private static final class ConditionCounts {
         private final Map<String, Integer> counts = new LinkedHashMap<>();
 
         void count(String condition, boolean holds) {
@@ -103,20 +103,20 @@ final class TransferSampler {
         }
     }
 
-    private final class Window {
+    private final class SampleInProgress {
         final CompletableFuture<TransferSample> result = new CompletableFuture<>();
         private final LinkService links;
         private final long beganNanos = nowNanos();
         private final TransferSnapshot before = snapshots.get();
         private final CpuDemand loopCpu = CpuDemand.ofCurrentThread();
         private final CpuDemand diskCpu = CpuDemand.ofDiskThreads();
-        private final Tally waits = new Tally();
-        private final Tally receiveLimits = new Tally();
-        private final Tally backlogs = new Tally();
-        private final Map<NodeId, Tally> sendLimits = new TreeMap<>();
+        private final ConditionCounts waits = new ConditionCounts();
+        private final ConditionCounts receiveLimits = new ConditionCounts();
+        private final ConditionCounts backlogs = new ConditionCounts();
+        private final Map<NodeId, ConditionCounts> sendLimits = new TreeMap<>();
         private int polls;
 
-        Window(LinkService links) {
+        SampleInProgress(LinkService links) {
             this.links = links;
         }
 
@@ -126,7 +126,7 @@ final class TransferSampler {
 
         private void poll() {
             polls++;
-            waits.count(TransferSample.DISK, parts.disk().pending() > 0);
+            waits.count(TransferSample.DISK, parts.disk().pendingCount() > 0);
             waits.count(TransferSample.INPUT, growing.awaitsInput());
             receiveLimits.count(DOWN_LIMIT, links.isDownLimitReached());
             receiveLimits.count(CROSS_SITE_LIMIT, nowNanos() < inboundSlotEndNanos);
@@ -146,7 +146,7 @@ final class TransferSampler {
             boolean hasBacklog = link != null && link.isPathLimited();
             boolean isSlotLimited = port.isRemote() && nowNanos() < outboundSlotEndNanos;
             backlogs.count(port.peer().name(), hasBacklog || isSlotLimited);
-            Tally limits = sendLimits.computeIfAbsent(port.peer(), peer -> new Tally());
+            ConditionCounts limits = sendLimits.computeIfAbsent(port.peer(), peer -> new ConditionCounts());
             limits.count("--limit", hasBacklog && parts.wiring().limit().isThrottling());
             limits.count(
                     "banyan.bulk.source-limit",
@@ -183,18 +183,18 @@ final class TransferSampler {
                     .reversed());
             // The source holds the whole file, except in a download, where only the verified chunks count.
             boolean holdsAll = parts.file().isOriginal()
-                    && !(parts.driver().header().isOpen() && parts.file().grows());
+                    && !(parts.driver().header().isOpen() && parts.file().isGrowingSource());
             return new TransferSample(
                     holdsAll ? after.fileBytes() : after.verifiedBytes(),
                     parts.driver().header().chunkBytes(),
-                    waitsFor(elapsedNanos),
+                    localCauseOfDelay(elapsedNanos),
                     receiveLimits.mostFrequent(MAJORITY_FRACTION * polls),
                     rate.applyAsLong(TransferSnapshot::sentBytes),
                     parts.meter().peakSentBytesPerSecond(),
                     peers.subList(0, Math.min(peers.size(), TransferSample.PEERS_MAX)));
         }
 
-        private String waitsFor(long elapsedNanos) {
+        private String localCauseOfDelay(long elapsedNanos) {
             if (loopCpu.nanos() > SATURATED_FRACTION * elapsedNanos) {
                 return TransferSample.CPU;
             }

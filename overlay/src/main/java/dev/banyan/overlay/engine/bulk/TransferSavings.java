@@ -19,15 +19,15 @@ final class TransferSavings {
     private boolean patching;
     private String notPatched = "";
 
-    /** Records that the chunks passed to {@link #found} from now on were restored from a patch of this size. */
-    void patched(long patchBytes) {
+    /** Records that the chunks passed to {@link #countRecovered} from now on were restored from a patch of this size. */
+    void recordPatchUsed(long patchBytes) {
         patching = true;
         patchCostBytes += patchBytes;
         notPatched = "";
     }
 
     /**
-     * Records that no patch is used, or that the patch has failed. Chunks passed to {@link #found} from now on count as
+     * Records that no patch is used, or that the patch has failed. Chunks passed to {@link #countRecovered} from now on count as
      * reused from local data.
      *
      * @param reason a short phrase that is the same on all members with this cause, such as "no previous version"
@@ -38,7 +38,7 @@ final class TransferSavings {
     }
 
     /** Counts chunks of this total size that were recovered on this node instead of being received. */
-    void found(long bytes) {
+    void countRecovered(long bytes) {
         if (patching) {
             long deductedBytes = Math.min(bytes, patchCostBytes);
             patchCostBytes -= deductedBytes;
@@ -49,7 +49,7 @@ final class TransferSavings {
     }
 
     /** Counts the bytes by which compression has shrunk a verified chunk. */
-    void compressed(long savedBytes) {
+    void countCompressionSaving(long savedBytes) {
         compressionSavedBytes += savedBytes;
     }
 

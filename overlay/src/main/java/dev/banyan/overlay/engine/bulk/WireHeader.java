@@ -39,10 +39,10 @@ record WireHeader(
         Optional<Long> pipedBytesMax,
         Optional<Long> sentMillis) {
     /** Added to the manifest's format number to mark a {@link TransferKind.Supply}. */
-    private static final int SUPPLY_OFFSET = 500;
+    private static final int SUPPLY_FORMAT_OFFSET = 500;
 
     /** Added to the manifest's format number to mark a {@link TransferKind.DryRun}. */
-    private static final int DRY_RUN_OFFSET = 1000;
+    private static final int DRY_RUN_FORMAT_OFFSET = 1000;
 
     /**
      * A placeholder for the directory fields in the dry run of a single file. Every dry run needs these fields, because
@@ -53,7 +53,7 @@ record WireHeader(
     /**
      * A {@link DirectoryHeader} on the wire.
      *
-     * @param format the manifest's format number, plus {@link #SUPPLY_OFFSET} or {@link #DRY_RUN_OFFSET} for those
+     * @param format the manifest's format number, plus {@link #SUPPLY_FORMAT_OFFSET} or {@link #DRY_RUN_FORMAT_OFFSET} for those
      *     kinds
      * @param manifestBytes 0 for a rollback, and for the dry run of a single file
      */
@@ -66,9 +66,9 @@ record WireHeader(
             Optional<Long> sentMillis,
             Optional<RollbackTarget> rollbackTarget) {
         private TransferKind toKind() {
-            if (format > DRY_RUN_OFFSET) {
+            if (format > DRY_RUN_FORMAT_OFFSET) {
                 return new TransferKind.DryRun(
-                        manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_OFFSET)));
+                        manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_FORMAT_OFFSET)));
             }
             if (manifestBytes == 0) {
                 return new TransferKind.Rollback(
@@ -76,8 +76,8 @@ record WireHeader(
                         sentMillis.orElse(0L),
                         rollbackTarget.orElseThrow(() -> new IllegalArgumentException("a rollback has no target")));
             }
-            return format == DirectoryHeader.FORMAT + SUPPLY_OFFSET
-                    ? new TransferKind.Supply(toDirectory(SUPPLY_OFFSET))
+            return format == DirectoryHeader.FORMAT + SUPPLY_FORMAT_OFFSET
+                    ? new TransferKind.Supply(toDirectory(SUPPLY_FORMAT_OFFSET))
                     : new TransferKind.Release(toDirectory(0), sentMillis.orElse(0L));
         }
 
@@ -126,17 +126,17 @@ record WireHeader(
     private record Encoder(TransferHeader header) implements TransferKind.Visitor<WireHeader> {
         @Override
         public WireHeader file(TransferKind.File kind) {
-            return wire(null, null, null, kind.sentMillis());
+            return toWireHeader(null, null, null, kind.sentMillis());
         }
 
         @Override
         public WireHeader piped(TransferKind.Piped kind) {
-            return wire(null, null, kind.bytesMax(), kind.sentMillis());
+            return toWireHeader(null, null, kind.bytesMax(), kind.sentMillis());
         }
 
         @Override
         public WireHeader fetched(TransferKind.Fetched kind) {
-            return wire(kind.fetch(), null, null, 0);
+            return toWireHeader(kind.fetch(), null, null, 0);
         }
 
         @Override
@@ -146,7 +146,7 @@ record WireHeader(
 
         @Override
         public WireHeader supply(TransferKind.Supply kind) {
-            return directory(kind.directory(), SUPPLY_OFFSET, Optional.empty());
+            return directory(kind.directory(), SUPPLY_FORMAT_OFFSET, Optional.empty());
         }
 
         @Override
@@ -156,7 +156,7 @@ record WireHeader(
 
         @Override
         public WireHeader dryRun(TransferKind.DryRun kind) {
-            return directory(kind.directory().orElse(NO_DIRECTORY), DRY_RUN_OFFSET, Optional.empty());
+            return directory(kind.directory().orElse(NO_DIRECTORY), DRY_RUN_FORMAT_OFFSET, Optional.empty());
         }
 
         private WireHeader directory(DirectoryHeader directory, int offset, Optional<RollbackTarget> target) {
@@ -166,12 +166,12 @@ record WireHeader(
                     directory.manifestBytes(),
                     directory.keepVersions(),
                     directory.withOwners(),
-                    ifKnown(header.kind().sentMillis()),
+                    emptyIfZero(header.kind().sentMillis()),
                     target);
-            return wire(null, fields, null, 0);
+            return toWireHeader(null, fields, null, 0);
         }
 
-        private WireHeader wire(
+        private WireHeader toWireHeader(
                 @Nullable OriginFetch origin,
                 @Nullable DirectoryFields directory,
                 @Nullable Long pipedBytesMax,
@@ -184,14 +184,14 @@ record WireHeader(
                     header.metadata(),
                     header.chunkBytes(),
                     header.stripes(),
-                    Optional.of(header.recipients()).filter(recipients -> !recipients.areAll()),
+                    Optional.of(header.recipients()).filter(recipients -> !recipients.includesEveryone()),
                     Optional.ofNullable(origin),
                     Optional.ofNullable(directory),
                     Optional.ofNullable(pipedBytesMax),
-                    ifKnown(sentMillis));
+                    emptyIfZero(sentMillis));
         }
 
-        private static Optional<Long> ifKnown(long millis) {
+        private static Optional<Long> emptyIfZero(long millis) {
             return millis == 0 ? Optional.empty() : Optional.of(millis);
         }
     }

@@ -20,7 +20,7 @@ final class ZstdLibrary {
     }
 
     /** The output buffer size that {@link #compress} needs. */
-    static int bound(int plainBytes) {
+    static int maxCompressedBytes(int plainBytes) {
         return (int) Zstd.compressBound(plainBytes);
     }
 

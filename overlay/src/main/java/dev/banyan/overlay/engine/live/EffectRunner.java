@@ -13,15 +13,15 @@ final class EffectRunner implements StreamHost {
     private final LiveShell shell;
     private final LinkPorts ports;
     private final LiveLogs logs;
-    private final Applications applications;
+    private final LocalEndpoints endpoints;
     private final Consumer<LiveEffect> events;
 
     EffectRunner(
-            LiveShell shell, LinkPorts ports, LiveLogs logs, Applications applications, Consumer<LiveEffect> events) {
+            LiveShell shell, LinkPorts ports, LiveLogs logs, LocalEndpoints endpoints, Consumer<LiveEffect> events) {
         this.shell = shell;
         this.ports = ports;
         this.logs = logs;
-        this.applications = applications;
+        this.endpoints = endpoints;
         this.events = events;
     }
 
@@ -46,7 +46,7 @@ final class EffectRunner implements StreamHost {
     @Override
     public void append(LiveEffect.Append effect) {
         logs.appendReceived(effect.stream(), effect.handle(), effect.skip());
-        shell.appended(effect.stream());
+        shell.receivedBytesAppended(effect.stream());
     }
 
     @Override
@@ -55,7 +55,7 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
-    public void restart(LiveEffect.Restart effect) {
+    public void restartLog(LiveEffect.RestartLog effect) {
         logs.begin(effect.stream(), effect.at());
     }
 
@@ -65,19 +65,19 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
-    public void discard(LiveEffect.Discard effect) {
+    public void discardLog(LiveEffect.DiscardLog effect) {
         logs.discard(effect.stream());
-        applications.removePublisher(effect.stream());
+        endpoints.removePublisher(effect.stream());
     }
 
     @Override
-    public void publisherMay(LiveEffect.PublisherMay effect) {
-        applications.withPublisher(effect.stream(), publisher -> publisher.allowUntil(effect.until()));
+    public void raisePublishLimit(LiveEffect.RaisePublishLimit effect) {
+        endpoints.withPublisher(effect.stream(), publisher -> publisher.allowUntil(effect.until()));
     }
 
     @Override
     public void publisherFailed(LiveEffect.PublisherFailed effect) {
-        LocalPublisher publisher = applications.removePublisher(effect.stream());
+        LocalPublisher publisher = endpoints.removePublisher(effect.stream());
         if (publisher != null) {
             if (!publisher.wasAdmitted()) {
                 logs.discard(effect.stream());
@@ -88,14 +88,14 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void receiptReady(LiveEffect.ReceiptReady effect) {
-        applications.withPublisher(
+        endpoints.withPublisher(
                 effect.stream(), publisher -> publisher.listener().receipt(effect));
     }
 
     @Override
-    public void audienceChanged(LiveEffect.AudienceChanged effect) {
-        applications.withPublisher(
-                effect.stream(), publisher -> publisher.listener().audience(effect.members()));
+    public void subscriberCountChanged(LiveEffect.SubscriberCountChanged effect) {
+        endpoints.withPublisher(
+                effect.stream(), publisher -> publisher.listener().subscriberCountChanged(effect.members()));
     }
 
     @Override
@@ -105,12 +105,12 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void subscriptionReady(LiveEffect.SubscriptionReady effect) {
-        applications.withSubscriber(effect.subscription(), subscriber -> subscriber.ready());
+        endpoints.withSubscriberListener(effect.subscription(), subscriber -> subscriber.ready());
     }
 
     @Override
     public void streamStarted(LiveEffect.StreamStarted effect) {
-        applications.withSubscriber(
+        endpoints.withSubscriberListener(
                 effect.subscription(),
                 subscriber -> subscriber.started(effect.stream(), effect.at(), effect.fromNumber()));
     }
@@ -120,7 +120,7 @@ final class EffectRunner implements StreamHost {
         // Flush the outgoing data first. The subscriber's listener may run on this thread, and must not delay
         // forwarding to other members.
         ports.flushData();
-        applications.withSubscriber(
+        endpoints.withSubscriberListener(
                 effect.subscription(),
                 subscriber -> subscriber.delivered(
                         effect.stream(), logs.copy(effect.stream(), effect.from(), effect.bytes())));
@@ -128,18 +128,18 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void gapFound(LiveEffect.GapFound effect) {
-        applications.withSubscriber(
+        endpoints.withSubscriberListener(
                 effect.subscription(), subscriber -> subscriber.gap(effect.stream(), effect.resume(), effect.reason()));
     }
 
     @Override
     public void streamEnded(LiveEffect.StreamEnded effect) {
-        applications.withSubscriber(
+        endpoints.withSubscriberListener(
                 effect.subscription(), subscriber -> subscriber.ended(effect.stream(), effect.cause()));
     }
 
     @Override
-    public void subscriptionCut(LiveEffect.SubscriptionCut effect) {
+    public void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
         events.accept(effect);
         shell.failSubscription(
                 effect.subscription(),
@@ -160,24 +160,24 @@ final class EffectRunner implements StreamHost {
     @Override
     public void subscriberDemoted(LiveEffect.SubscriberDemoted effect) {
         events.accept(effect);
-        applications.withSubscriber(
+        endpoints.withSubscriberListener(
                 effect.subscription(),
                 subscriber -> subscriber.demoted(effect.stream(), Duration.ofNanos(effect.stalledNanos())));
     }
 
     @Override
-    public void receiverBlocks(LiveEffect.ReceiverBlocks effect) {
+    public void blockedByReceiver(LiveEffect.BlockedByReceiver effect) {
         events.accept(effect);
     }
 
     @Override
-    public void demotedHere(LiveEffect.DemotedHere effect) {
+    public void demotedByNeighbour(LiveEffect.DemotedByNeighbour effect) {
         events.accept(effect);
     }
 
     @Override
     public void subscriptionInterrupted(LiveEffect.SubscriptionInterrupted effect) {
-        applications.withSubscriber(effect.subscription(), SubscriberListener::interrupted);
+        endpoints.withSubscriberListener(effect.subscription(), SubscriberListener::interrupted);
     }
 
     @Override
@@ -186,13 +186,13 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
-    public void retire(LiveEffect.Retire effect) {
+    public void retireLog(LiveEffect.RetireLog effect) {
         logs.retire(effect.stream());
-        applications.removePublisher(effect.stream());
+        endpoints.removePublisher(effect.stream());
     }
 
     @Override
-    public void refused(LiveEffect.Refused effect) {
+    public void limitReached(LiveEffect.LimitReached effect) {
         shell.logRefusal(effect);
         events.accept(effect);
     }

@@ -17,7 +17,7 @@ record FrameBuffer(ByteBuf out) implements FrameOut {
 
     @Override
     public void number(long value) {
-        switch (FrameOut.numberBytes(value)) {
+        switch (FrameOut.varintLength(value)) {
             case 1 -> out.writeByte((int) value);
             case 2 -> out.writeShort((int) value | 1 << 14);
             case 4 -> out.writeInt((int) value | 2 << 30);

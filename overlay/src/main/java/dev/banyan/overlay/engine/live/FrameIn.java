@@ -24,51 +24,51 @@ final class FrameIn {
         in = Unpooled.EMPTY_BUFFER;
     }
 
-    private void need(int bytes, String what) throws LiveFormatException {
+    private void requireBytes(int bytes, String fieldName) throws LiveFormatException {
         if (in.readableBytes() < bytes) {
             throw new LiveFormatException(
-                    "a topic frame is truncated at byte " + in.writerIndex() + ", in the " + what);
+                    "a topic frame is truncated at byte " + in.writerIndex() + ", in the " + fieldName);
         }
     }
 
-    int u8(String what) throws LiveFormatException {
-        need(1, what);
+    int u8(String fieldName) throws LiveFormatException {
+        requireBytes(1, fieldName);
         return in.readUnsignedByte();
     }
 
-    long i64(String what) throws LiveFormatException {
-        need(Long.BYTES, what);
+    long i64(String fieldName) throws LiveFormatException {
+        requireBytes(Long.BYTES, fieldName);
         return in.readLong();
     }
 
-    boolean flag(String what) throws LiveFormatException {
-        int value = u8(what);
+    boolean flag(String fieldName) throws LiveFormatException {
+        int value = u8(fieldName);
         if (value > 1) {
-            throw new LiveFormatException("the " + what + " flag is " + value + "; expected 0 or 1");
+            throw new LiveFormatException("the " + fieldName + " flag is " + value + "; expected 0 or 1");
         }
         return value == 1;
     }
 
-    <T> T oneOf(String what, List<T> values) throws LiveFormatException {
-        int code = u8(what);
+    <T> T enumValue(String fieldName, List<T> values) throws LiveFormatException {
+        int code = u8(fieldName);
         if (code >= values.size()) {
-            throw new LiveFormatException("the " + what + " has the unknown value " + code);
+            throw new LiveFormatException("the " + fieldName + " has the unknown value " + code);
         }
         return values.get(code);
     }
 
-    long number(String what, long min, long max) throws LiveFormatException {
-        long value = number(what);
+    long number(String fieldName, long min, long max) throws LiveFormatException {
+        long value = number(fieldName);
         if (value < min || value > max) {
-            throw new LiveFormatException("the " + what + " is " + value + "; expected " + min + " to " + max);
+            throw new LiveFormatException("the " + fieldName + " is " + value + "; expected " + min + " to " + max);
         }
         return value;
     }
 
-    private long number(String what) throws LiveFormatException {
-        need(1, what);
+    private long number(String fieldName) throws LiveFormatException {
+        requireBytes(1, fieldName);
         int bytes = 1 << (in.getUnsignedByte(in.readerIndex()) >> 6);
-        need(bytes, what);
+        requireBytes(bytes, fieldName);
         return switch (bytes) {
             case 1 -> in.readByte();
             case 2 -> in.readShort() & 0x3FFF;
@@ -78,34 +78,34 @@ final class FrameIn {
     }
 
     /** Reads the length of a list, and rejects it if the rest of the payload cannot hold that many entries. */
-    int count(String what, int entryBytesMin) throws LiveFormatException {
-        long count = number(what);
+    int listLength(String fieldName, int entryBytesMin) throws LiveFormatException {
+        long count = number(fieldName);
         int most = in.readableBytes() / entryBytesMin;
         if (count > most) {
             throw new LiveFormatException(
-                    "the " + what + " is " + count + ", but the rest of the frame has room for " + most);
+                    "the " + fieldName + " is " + count + ", but the rest of the frame has room for " + most);
         }
         return (int) count;
     }
 
-    String text(String what, int charsMax) throws LiveFormatException {
-        long bytes = number(what, 0, (long) charsMax * CHAR_BYTES_MAX);
-        need((int) bytes, what);
+    String text(String fieldName, int charsMax) throws LiveFormatException {
+        long bytes = number(fieldName, 0, (long) charsMax * CHAR_BYTES_MAX);
+        requireBytes((int) bytes, fieldName);
         String text;
         try {
             text = utf8.decode(in.nioBuffer(in.readerIndex(), (int) bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new LiveFormatException("the " + what + " (" + bytes + " bytes) is not valid UTF-8");
+            throw new LiveFormatException("the " + fieldName + " (" + bytes + " bytes) is not valid UTF-8");
         }
         in.skipBytes((int) bytes);
         if (text.length() > charsMax) {
             throw new LiveFormatException(
-                    "the " + what + " has " + text.length() + " characters; at most " + charsMax + " are allowed");
+                    "the " + fieldName + " has " + text.length() + " characters; at most " + charsMax + " are allowed");
         }
         // Names are logged, so a control character would let a peer forge log lines.
         int control = indexOfControl(text);
         if (control >= 0) {
-            throw new LiveFormatException("the " + what + " contains the control character "
+            throw new LiveFormatException("the " + fieldName + " contains the control character "
                     + (int) text.charAt(control) + " at index " + control);
         }
         return text;

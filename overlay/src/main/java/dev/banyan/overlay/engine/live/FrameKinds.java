@@ -40,10 +40,10 @@ final class FrameKinds {
     static final int REFUSED = 31;
 
     /** A flag in a subscriber count: at least one subscription has the policy {@code BLOCK}. */
-    static final int BLOCKING = 1;
+    static final int FLAG_BLOCKING = 1;
 
     /** A flag in a subscriber count: the topic name is a wildcard pattern. */
-    static final int PATTERN = 2;
+    static final int FLAG_PATTERN = 2;
 
     /** The reasons why a node refuses a wildcard pattern, indexed by wire code. */
     static final List<LiveFrame.PatternRefused.Cause> REFUSAL_CAUSES =

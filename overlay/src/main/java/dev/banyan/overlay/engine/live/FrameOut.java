@@ -23,7 +23,7 @@ interface FrameOut {
     long NUMBER_MAX = (1L << 62) - 1;
 
     /** Returns the encoded length of a number, in bytes. */
-    static int numberBytes(long value) {
+    static int varintLength(long value) {
         if (value < 0 || value > NUMBER_MAX) {
             throw new IllegalArgumentException("the number must be 0 to " + NUMBER_MAX + ", was " + value);
         }
@@ -50,13 +50,13 @@ interface FrameOut {
 
         @Override
         public void number(long value) {
-            bytes += numberBytes(value);
+            bytes += varintLength(value);
         }
 
         @Override
         public void text(String text) {
             int textBytes = text.getBytes(StandardCharsets.UTF_8).length;
-            bytes += numberBytes(textBytes) + textBytes;
+            bytes += varintLength(textBytes) + textBytes;
         }
     }
 }

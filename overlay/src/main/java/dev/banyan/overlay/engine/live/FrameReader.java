@@ -26,12 +26,12 @@ import java.util.Optional;
 /** Decodes control frames, in the order in which {@link FrameWriter} writes their fields. Not thread-safe. */
 final class FrameReader {
     /** The minimum encoded sizes of list entries, used to validate a list's length before allocating it. */
-    private static final int HELD_BYTES_MIN = 4;
+    private static final int HELD_RANGE_BYTES_MIN = 4;
 
     private static final int INTEREST_BYTES_MIN = 3;
     private static final int NODE_BYTES_MIN = 11;
     private static final int MEMBER_RECORD_BYTES_MIN = NODE_BYTES_MIN + 2;
-    private static final int AUDIENCE_BYTES_MIN = 4;
+    private static final int SUBSCRIBER_COUNT_BYTES_MIN = 4;
     private static final int EXTENT_BYTES_MIN = 6;
     private static final int DEPARTED_BYTES_MIN = NODE_BYTES_MIN + 2;
     private static final int FLOOR_BYTES_MIN = 4;
@@ -54,7 +54,7 @@ final class FrameReader {
         return switch (kind) {
             case FrameKinds.STREAM_ANNOUNCED -> streamAnnounced();
             case FrameKinds.POSITIONS ->
-                new LiveFrame.Positions(list("number of positions", HELD_BYTES_MIN, this::held));
+                new LiveFrame.Positions(list("number of positions", HELD_RANGE_BYTES_MIN, this::heldRange));
             case FrameKinds.GRANT -> grant();
             case FrameKinds.GRANT_AHEAD -> grantAhead();
             case FrameKinds.REVOKE -> new LiveFrame.Revoke(alias());
@@ -64,7 +64,7 @@ final class FrameReader {
             case FrameKinds.PATTERN_SYNCED -> new LiveFrame.PatternSynced(pattern(topic()));
             case FrameKinds.PATTERN_REFUSED ->
                 new LiveFrame.PatternRefused(
-                        pattern(topic()), node(), in.oneOf("cause of a refusal", FrameKinds.REFUSAL_CAUSES));
+                        pattern(topic()), node(), in.enumValue("cause of a refusal", FrameKinds.REFUSAL_CAUSES));
             case FrameKinds.FLOORS ->
                 new LiveFrame.Floors(term(), list("number of low watermarks", FLOOR_BYTES_MIN, this::floor));
             case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("awaited offset"));
@@ -83,7 +83,7 @@ final class FrameReader {
         return switch (kind) {
             case FrameKinds.HISTORY -> history();
             case FrameKinds.RETAINED ->
-                new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), age());
+                new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), ageNanos());
             case FrameKinds.ACKNOWLEDGED ->
                 new RecoveryMessage.Acknowledged(stream(), offset("low watermark"), members());
             case FrameKinds.FETCH -> new RecoveryMessage.Fetch(stream(), offset("message number"));
@@ -96,12 +96,13 @@ final class FrameReader {
                         in.flag("partial coverage"),
                         in.flag("ended root"),
                         offset("number of losses"),
-                        age(),
-                        age());
+                        ageNanos(),
+                        ageNanos());
             case FrameKinds.DROPPED ->
-                new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
-            case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
-            case FrameKinds.LOST -> new RecoveryMessage.Lost(node(), offset("number of losses"), age());
+                new RecoveryMessage.Dropped(
+                        in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), ageNanos());
+            case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), ageNanos(), ageNanos());
+            case FrameKinds.LOST -> new RecoveryMessage.Lost(node(), offset("number of losses"), ageNanos());
             case FrameKinds.REFUSED -> new RecoveryMessage.Refused(topic(), node(), in.flag("refusal"));
             case FrameKinds.INTERRUPTED ->
                 new RecoveryMessage.Interrupted(
@@ -117,17 +118,17 @@ final class FrameReader {
         boolean dated = in.flag("dated history");
         List<RecoveryMessage.Mark> marks = new ArrayList<>();
         for (long left = in.number("number of marks", 0, RecoveryMessage.MARKS_MAX); left > 0; left--) {
-            marks.add(new RecoveryMessage.Mark(offset("message number"), age()));
+            marks.add(new RecoveryMessage.Mark(offset("message number"), ageNanos()));
         }
         return new RecoveryMessage.History(stream, dated, marks);
     }
 
-    private long age() throws LiveFormatException {
+    private long ageNanos() throws LiveFormatException {
         return in.number("age", 0, RecoveryMessage.AGE_NANOS_MAX);
     }
 
     private EndCause endCause() throws LiveFormatException {
-        return in.oneOf("cause of a stream's end", FrameKinds.END_CAUSES);
+        return in.enumValue("cause of a stream's end", FrameKinds.END_CAUSES);
     }
 
     private LiveFrame streamAnnounced() throws LiveFormatException {
@@ -165,7 +166,7 @@ final class FrameReader {
         LiveFrame report = new LiveFrame.Report(
                 height,
                 list("number of membership records", MEMBER_RECORD_BYTES_MIN, this::memberRecord),
-                list("number of topics", AUDIENCE_BYTES_MIN, this::audience),
+                list("number of topics", SUBSCRIBER_COUNT_BYTES_MIN, this::subscriberCount),
                 list("number of extents", EXTENT_BYTES_MIN, this::extent),
                 departedMembers());
         return new Part(report, more);
@@ -175,7 +176,7 @@ final class FrameReader {
         return list("number of departed members", DEPARTED_BYTES_MIN, this::departed);
     }
 
-    private HeldRange held() throws LiveFormatException {
+    private HeldRange heldRange() throws LiveFormatException {
         return new HeldRange(alias(), position("first position"), offsetOrNone("end of the log"));
     }
 
@@ -194,15 +195,16 @@ final class FrameReader {
         return new LiveMembershipRecord(member, number, parent, state == FrameKinds.GONE);
     }
 
-    private SubscriberCount audience() throws LiveFormatException {
+    private SubscriberCount subscriberCount() throws LiveFormatException {
         String name = topic();
         int members = members();
         int flags = in.u8("flags of a subscriber count");
-        if (flags > (FrameKinds.BLOCKING | FrameKinds.PATTERN)) {
+        if (flags > (FrameKinds.FLAG_BLOCKING | FrameKinds.FLAG_PATTERN)) {
             throw new LiveFormatException("the flags of a subscriber count are " + flags + "; expected 0 to 3");
         }
-        String key = (flags & FrameKinds.PATTERN) == 0 ? name : pattern(name).key();
-        return new SubscriberCount(key, members, (flags & FrameKinds.BLOCKING) != 0);
+        String key =
+                (flags & FrameKinds.FLAG_PATTERN) == 0 ? name : pattern(name).key();
+        return new SubscriberCount(key, members, (flags & FrameKinds.FLAG_BLOCKING) != 0);
     }
 
     private static TopicFilter pattern(String text) throws LiveFormatException {
@@ -223,7 +225,7 @@ final class FrameReader {
 
     private Departed departed() throws LiveFormatException {
         NodeId member = node();
-        Departed.Cause cause = in.oneOf("cause of a departure", FrameKinds.DEPARTED_CAUSES);
+        Departed.Cause cause = in.enumValue("cause of a departure", FrameKinds.DEPARTED_CAUSES);
         Optional<StreamId> stream = in.flag("departure scope") ? Optional.of(stream()) : Optional.empty();
         return new Departed(member, stream, cause);
     }
@@ -244,17 +246,17 @@ final class FrameReader {
         return (int) in.number("stream alias", 1, Integer.MAX_VALUE);
     }
 
-    private long offset(String what) throws LiveFormatException {
-        return in.number(what, 0, OFFSET_MAX);
+    private long offset(String fieldName) throws LiveFormatException {
+        return in.number(fieldName, 0, OFFSET_MAX);
     }
 
     /** Reads an optional offset; returns -1 if it is absent. */
-    private long offsetOrNone(String what) throws LiveFormatException {
-        return in.number(what, 0, OFFSET_MAX + 1) - 1;
+    private long offsetOrNone(String fieldName) throws LiveFormatException {
+        return in.number(fieldName, 0, OFFSET_MAX + 1) - 1;
     }
 
-    private StreamPosition position(String what) throws LiveFormatException {
-        return new StreamPosition(in.number(what, 0, OFFSET_MAX), in.number(what, 0, OFFSET_MAX));
+    private StreamPosition position(String fieldName) throws LiveFormatException {
+        return new StreamPosition(in.number(fieldName, 0, OFFSET_MAX), in.number(fieldName, 0, OFFSET_MAX));
     }
 
     private StreamId stream() throws LiveFormatException {
@@ -266,7 +268,7 @@ final class FrameReader {
     private String topic() throws LiveFormatException {
         String topic = in.text("topic", StreamId.TOPIC_CHARS_MAX);
         try {
-            return StreamId.checkedTopic(topic);
+            return StreamId.requireValidTopic(topic);
         } catch (IllegalArgumentException e) {
             throw new LiveFormatException(String.valueOf(e.getMessage()));
         }
@@ -285,12 +287,12 @@ final class FrameReader {
         return new NodeId(name, incarnation, in.text("node address", NODE_CHARS_MAX));
     }
 
-    private interface Entry<T> {
+    private interface EntryReader<T> {
         T read() throws LiveFormatException;
     }
 
-    private <T> List<T> list(String what, int entryBytesMin, Entry<T> entry) throws LiveFormatException {
-        int count = in.count(what, entryBytesMin);
+    private <T> List<T> list(String fieldName, int entryBytesMin, EntryReader<T> entry) throws LiveFormatException {
+        int count = in.listLength(fieldName, entryBytesMin);
         List<T> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(entry.read());

@@ -25,7 +25,7 @@ final class FrameSplitter {
      */
     List<LiveFrame> split(LiveFrame frame) {
         if (frame instanceof LiveFrame.Positions positions) {
-            return split(positions.held(), FrameWriter::held, LiveFrame.Positions::new);
+            return split(positions.held(), FrameWriter::heldRange, LiveFrame.Positions::new);
         }
         if (frame instanceof LiveFrame.Interest interest) {
             return split(interest.wishes(), FrameWriter::topicInterest, LiveFrame.Interest::new);
@@ -61,11 +61,11 @@ final class FrameSplitter {
     private List<LiveFrame> split(LiveFrame.Report report) {
         ReportParts parts = new ReportParts(report.height());
         report.memberRecords().forEach(entry -> parts.add(entry, FrameWriter::memberRecord, parts.memberRecords));
-        report.topics().forEach(entry -> parts.add(entry, FrameWriter::audience, parts.topics));
+        report.topics().forEach(entry -> parts.add(entry, FrameWriter::subscriberCount, parts.topics));
         report.extents().forEach(entry -> parts.add(entry, FrameWriter::extent, parts.extents));
         report.departed().forEach(entry -> parts.add(entry, FrameWriter::departed, parts.departed));
         parts.finishPart();
-        return parts.done;
+        return parts.finishedParts;
     }
 
     /** Counts the bytes of the part that is being filled. */
@@ -95,7 +95,7 @@ final class FrameSplitter {
     private final class ReportParts {
         private final int height;
         private final PartSize partSize;
-        private final List<LiveFrame> done = new ArrayList<>();
+        private final List<LiveFrame> finishedParts = new ArrayList<>();
         private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         private final List<SubscriberCount> topics = new ArrayList<>();
         private final List<Extent> extents = new ArrayList<>();
@@ -114,7 +114,7 @@ final class FrameSplitter {
         }
 
         void finishPart() {
-            done.add(new LiveFrame.Report(height, memberRecords, topics, extents, departed));
+            finishedParts.add(new LiveFrame.Report(height, memberRecords, topics, extents, departed));
             memberRecords.clear();
             topics.clear();
             extents.clear();

@@ -59,7 +59,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         entries.forEach(writer);
     }
 
-    void held(HeldRange held) {
+    void heldRange(HeldRange held) {
         out.number(held.alias());
         position(held.low());
         offsetOrNone(held.have());
@@ -81,11 +81,11 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         }
     }
 
-    void audience(SubscriberCount audience) {
+    void subscriberCount(SubscriberCount audience) {
         TopicFilter pattern = TopicFilter.ofKey(audience.topic());
         out.text(pattern == null ? audience.topic() : pattern.text());
         out.number(audience.members());
-        out.u8((audience.blocking() ? FrameKinds.BLOCKING : 0) | (pattern == null ? 0 : FrameKinds.PATTERN));
+        out.u8((audience.blocking() ? FrameKinds.FLAG_BLOCKING : 0) | (pattern == null ? 0 : FrameKinds.FLAG_PATTERN));
     }
 
     void extent(Extent extent) {
@@ -130,7 +130,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     @Override
     public void positions(LiveFrame.Positions frame) {
         out.u8(FrameKinds.POSITIONS);
-        list(frame.held(), this::held);
+        list(frame.held(), this::heldRange);
     }
 
     @Override
@@ -188,7 +188,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         flag(more);
         out.number(frame.height());
         list(frame.memberRecords(), this::memberRecord);
-        list(frame.topics(), this::audience);
+        list(frame.topics(), this::subscriberCount);
         list(frame.extents(), this::extent);
         list(frame.departed(), this::departed);
     }
@@ -258,7 +258,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         frame.message().accept(this);
     }
 
-    private void marks(RecoveryMessage.History history) {
+    private void historyFields(RecoveryMessage.History history) {
         stream(history.stream());
         flag(history.dated());
         list(history.marks(), mark -> {
@@ -270,13 +270,13 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     @Override
     public void history(RecoveryMessage.History message) {
         out.u8(FrameKinds.HISTORY);
-        marks(message);
+        historyFields(message);
     }
 
     @Override
     public void retained(RecoveryMessage.Retained message) {
         out.u8(FrameKinds.RETAINED);
-        marks(message.history());
+        historyFields(message.history());
         position(message.last());
         endCause(message.cause());
         out.number(message.ageNanos());

@@ -20,7 +20,7 @@ final class LinkPorts {
      */
     private static final long BACKLOG_BYTES_MAX = 32L << 20;
 
-    private record Queued(int type, ByteBuf head, List<ByteBuf> parts, int bytes) {}
+    private record QueuedFrame(int type, ByteBuf head, List<ByteBuf> parts, int bytes) {}
 
     /** One open link, with its decoder and its queue of frames that have not been passed to the link yet. */
     static final class Port {
@@ -28,17 +28,17 @@ final class LinkPorts {
         final Link link;
         final LiveDecoder decoder = new LiveDecoder();
         /**
-         * The core's estimate of the unsent bytes: the last result of {@link #unsent}, plus the stream bytes sent
+         * The core's estimate of the unsent bytes: the last result of {@link #measureUnsentBytes}, plus the stream bytes sent
          * since.
          */
-        private long estimatedUnsent;
+        private long estimatedUnsentBytes;
 
         /**
          * The frames that wait for the link to become writable. The queue is needed because a new neighbour is sent one
          * {@link LiveFrame.Recovery} frame for each recently ended stream, which can be more than the link accepts at
          * once. Other frames join the queue only while it is not empty, so that all frames stay in order.
          */
-        private final ArrayDeque<Queued> backlog = new ArrayDeque<>(0);
+        private final ArrayDeque<QueuedFrame> backlog = new ArrayDeque<>(0);
 
         private long backlogBytes;
 
@@ -51,7 +51,7 @@ final class LinkPorts {
             return !backlog.isEmpty();
         }
 
-        private void enqueue(Queued frame) {
+        private void enqueue(QueuedFrame frame) {
             backlog.add(frame);
             backlogBytes += frame.bytes();
             sendBacklog();
@@ -59,14 +59,14 @@ final class LinkPorts {
 
         void sendBacklog() {
             while (hasBacklog() && (link.writable() || backlogBytes > BACKLOG_BYTES_MAX)) {
-                Queued frame = backlog.remove();
+                QueuedFrame frame = backlog.remove();
                 backlogBytes -= frame.bytes();
                 link.send(frame.type(), frame.head(), frame.parts());
             }
         }
 
         private void dropBacklog() {
-            for (Queued frame : backlog) {
+            for (QueuedFrame frame : backlog) {
                 frame.head().release();
                 frame.parts().forEach(ByteBuf::release);
             }
@@ -83,7 +83,7 @@ final class LinkPorts {
     private final int unsentLimitBytes;
     private final Map<Integer, Port> byNumber = new HashMap<>();
     /** The ports that were given data since the last {@link #flushData}, each at most once. */
-    private final ArrayDeque<Port> withData = new ArrayDeque<>();
+    private final ArrayDeque<Port> unflushedPorts = new ArrayDeque<>();
 
     LinkPorts(LiveCodec codec, ByteBufAllocator allocator, int unsentLimitBytes) {
         this.codec = codec;
@@ -104,7 +104,7 @@ final class LinkPorts {
     void close(int number) {
         Port port = byNumber.remove(number);
         if (port != null) {
-            withData.remove(port);
+            unflushedPorts.remove(port);
             port.dropBacklog();
         }
     }
@@ -118,7 +118,7 @@ final class LinkPorts {
         if (port != null) {
             for (ByteBuf payload : codec.encode(frame, port.link.version())) {
                 if (port.hasBacklog() || frame instanceof LiveFrame.Recovery) {
-                    port.enqueue(new Queued(LiveCodec.LIVE_CONTROL, payload, List.of(), payload.readableBytes()));
+                    port.enqueue(new QueuedFrame(LiveCodec.LIVE_CONTROL, payload, List.of(), payload.readableBytes()));
                 } else {
                     port.link.send(LiveCodec.LIVE_CONTROL, payload, List.of());
                 }
@@ -126,21 +126,21 @@ final class LinkPorts {
         }
     }
 
-    /** Sends bytes of a stream. Returns whether the link is estimated to be full, in which case call {@link #flushFull}. */
+    /** Sends bytes of a stream. Returns whether the link is estimated to be full, in which case call {@link #flushFullLinks}. */
     boolean sendData(int number, int alias, long from, int bytes, List<ByteBuf> parts) {
         Port port = byNumber.get(number);
         if (port == null) {
             parts.forEach(ByteBuf::release);
             return false;
         }
-        port.estimatedUnsent += bytes;
+        port.estimatedUnsentBytes += bytes;
         ByteBuf header = LiveCodec.dataHeader(allocator, alias, from);
         if (port.hasBacklog()) {
-            port.enqueue(new Queued(LiveCodec.LIVE_DATA, header, parts, bytes));
+            port.enqueue(new QueuedFrame(LiveCodec.LIVE_DATA, header, parts, bytes));
         } else {
             port.link.send(LiveCodec.LIVE_DATA, header, parts);
-            if (!withData.contains(port)) {
-                withData.add(port);
+            if (!unflushedPorts.contains(port)) {
+                unflushedPorts.add(port);
             }
         }
         return isFull(port);
@@ -151,7 +151,7 @@ final class LinkPorts {
      * Data that waits in a port's queue is not written.
      */
     void flushData() {
-        for (Port port = withData.poll(); port != null; port = withData.poll()) {
+        for (Port port = unflushedPorts.poll(); port != null; port = unflushedPorts.poll()) {
             port.link.flush();
         }
     }
@@ -159,11 +159,11 @@ final class LinkPorts {
     /**
      * Flushes the full links, and calls {@code then} for each link that now has fewer unsent bytes than the core assumes.
      */
-    void flushFull(Consumer<Port> then) {
+    void flushFullLinks(Consumer<Port> then) {
         for (Port port : List.copyOf(byNumber.values())) {
             if (isFull(port)) {
                 port.link.flush();
-                if (port.link.unsentBytes() + port.backlogBytes < port.estimatedUnsent) {
+                if (port.link.unsentBytes() + port.backlogBytes < port.estimatedUnsentBytes) {
                     then.accept(port);
                 }
             }
@@ -171,12 +171,12 @@ final class LinkPorts {
     }
 
     private boolean isFull(Port port) {
-        return port.estimatedUnsent >= unsentLimitBytes / 2;
+        return port.estimatedUnsentBytes >= unsentLimitBytes / 2;
     }
 
     /** Returns the actual number of unsent bytes, which the caller must pass to the core, and updates the estimate. */
-    static long unsent(Port port) {
-        port.estimatedUnsent = port.link.unsentBytes() + port.backlogBytes;
-        return port.estimatedUnsent;
+    static long measureUnsentBytes(Port port) {
+        port.estimatedUnsentBytes = port.link.unsentBytes() + port.backlogBytes;
+        return port.estimatedUnsentBytes;
     }
 }

@@ -70,7 +70,7 @@ public final class LiveCodec {
 
     /**
      * Encodes a frame as payloads of type {@link #LIVE_CONTROL}, in order; usually there is only one. The payloads are
-     * allocated by {@link Frame#begin}, and the caller releases them.
+     * allocated by {@link Frame#allocateHead}, and the caller releases them.
      *
      * @param version the protocol version negotiated for the link
      * @throws IllegalArgumentException if a number is out of range or the frame is too large; no buffer needs to be
@@ -96,20 +96,20 @@ public final class LiveCodec {
 
     private ByteBuf encode(LiveFrame frame, int bytes, boolean more) {
         // Measuring the frame has already validated its numbers, so writing it cannot throw and leak the buffer.
-        ByteBuf payload = Frame.begin(allocator, bytes);
+        ByteBuf payload = Frame.allocateHead(allocator, bytes);
         frame.accept(new FrameWriter(new FrameBuffer(payload), more));
         return payload;
     }
 
     /**
-     * Encodes the header of a frame of type {@link #LIVE_DATA} into a new buffer from {@link Frame#begin}, which the
+     * Encodes the header of a frame of type {@link #LIVE_DATA} into a new buffer from {@link Frame#allocateHead}, which the
      * caller releases.
      *
      * @param alias the alias under which this node announced the stream; positive
      * @param offset the stream offset of the first byte after the header
      */
     public static ByteBuf dataHeader(ByteBufAllocator allocator, int alias, long offset) {
-        return Frame.begin(allocator, DATA_HEADER_BYTES).writeInt(alias).writeLong(offset);
+        return Frame.allocateHead(allocator, DATA_HEADER_BYTES).writeInt(alias).writeLong(offset);
     }
 
     /**

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveDecoder {
     private final FrameReader reader = new FrameReader();
-    private @Nullable Parts parts;
+    private @Nullable PartialReport parts;
 
     /**
      * Decodes one payload, without changing its indices or its reference count.
      *
      * @return the frame; null if the payload is part of a split {@link LiveFrame.Report} and more parts follow, or if
-     *     the frame's kind is {@linkplain #knows unknown}
+     *     the frame's kind is {@linkplain #hasKnownKind unknown}
      * @throws LiveFormatException if the payload is malformed
      */
     public @Nullable LiveFrame decode(ByteBuf payload) throws LiveFormatException {
-        if (!knows(payload)) {
+        if (!hasKnownKind(payload)) {
             return null;
         }
         FrameReader.Part read = reader.read(payload);
-        Parts before = parts;
+        PartialReport before = parts;
         if (before == null && !read.more()) {
             return read.frame();
         }
@@ -39,20 +39,20 @@ public final class LiveDecoder {
             throw new LiveFormatException("unexpected frame of kind " + payload.getUnsignedByte(payload.readerIndex())
                     + " between the parts of a report");
         }
-        Parts all = before == null ? new Parts() : before;
+        PartialReport all = before == null ? new PartialReport() : before;
         all.add(report, payload.readableBytes());
         parts = read.more() ? all : null;
-        return read.more() ? null : all.whole(report.height());
+        return read.more() ? null : all.toReport(report.height());
     }
 
     /**
      * Whether this version knows the frame's kind. Also true for an empty payload, which {@link #decode} must reject.
      */
-    static boolean knows(ByteBuf payload) {
+    static boolean hasKnownKind(ByteBuf payload) {
         return !payload.isReadable() || FrameKinds.isKnown(payload.getUnsignedByte(payload.readerIndex()));
     }
 
-    private static final class Parts {
+    private static final class PartialReport {
         private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         private final List<SubscriberCount> topics = new ArrayList<>();
         private final List<Extent> extents = new ArrayList<>();
@@ -71,7 +71,7 @@ public final class LiveDecoder {
             departed.addAll(part.departed());
         }
 
-        LiveFrame whole(int height) {
+        LiveFrame toReport(int height) {
             return new LiveFrame.Report(height, memberRecords, topics, extents, departed);
         }
     }

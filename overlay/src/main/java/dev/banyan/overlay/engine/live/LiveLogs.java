@@ -17,12 +17,12 @@ final class LiveLogs {
 
     private static final class Log {
         final StreamLog bytes;
-        final MessageScan scan;
+        final MessageScanner scan;
         boolean corruptionLogged;
 
         Log(StreamLog bytes, StreamPosition at) {
             this.bytes = bytes;
-            this.scan = new MessageScan(bytes, at);
+            this.scan = new MessageScanner(bytes, at);
         }
     }
 
@@ -32,10 +32,10 @@ final class LiveLogs {
     private final Map<Long, ByteBuf> received = new HashMap<>();
 
     private long lastHandle;
-    /** The stream of the last lookup, whose log is cached in {@link #latest}. Most calls concern the same stream. */
-    private @Nullable StreamId latestId;
+    /** The stream of the last lookup, whose log is cached in {@link #cachedLog}. Most calls concern the same stream. */
+    private @Nullable StreamId cachedStreamId;
 
-    private @Nullable Log latest;
+    private @Nullable Log cachedLog;
 
     LiveLogs(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -62,7 +62,7 @@ final class LiveLogs {
         }
     }
 
-    MessageScan scan(StreamId stream) {
+    MessageScanner scan(StreamId stream) {
         return log(stream).scan;
     }
 
@@ -105,8 +105,8 @@ final class LiveLogs {
         if (gone != null) {
             gone.bytes.discard();
         }
-        latestId = null;
-        latest = null;
+        cachedStreamId = null;
+        cachedLog = null;
     }
 
     void retire(StreamId stream) {
@@ -121,16 +121,16 @@ final class LiveLogs {
 
     @SuppressWarnings("ReferenceEquality") // identity is only a fast path before the map lookup
     private Log log(StreamId stream) {
-        Log known = latest;
-        if (known != null && stream == latestId) {
+        Log known = cachedLog;
+        if (known != null && stream == cachedStreamId) {
             return known;
         }
         Log found = logs.get(stream);
         if (found == null) {
             throw new IllegalStateException("no log for " + stream);
         }
-        latestId = stream;
-        latest = found;
+        cachedStreamId = stream;
+        cachedLog = found;
         return found;
     }
 }

@@ -6,14 +6,14 @@ import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.engine.live.core.LiveFeed;
 import dev.banyan.overlay.engine.live.core.LiveFrame;
 import dev.banyan.overlay.engine.live.core.LiveSettings;
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.engine.live.core.StreamHost;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkLoops;
 import dev.banyan.overlay.net.link.frame.Frame;
@@ -67,7 +67,7 @@ public final class LiveShell implements LiveStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
     /**
-     * The maximum rounds of sending and flushing in one {@link #run}, before the event loop polls its sockets again.
+     * The maximum rounds of sending and flushing in one {@link #runCore}, before the event loop polls its sockets again.
      */
     private static final int ROUNDS_MAX = 8;
 
@@ -84,7 +84,7 @@ public final class LiveShell implements LiveStreams {
     private final Wiring wiring;
     private final LinkPorts ports;
     private final LiveLogs logs;
-    private final Applications applications = new Applications();
+    private final LocalEndpoints endpoints = new LocalEndpoints();
     private final AtomicLong subscriptionNumbers = new AtomicLong();
     private final EffectRunner runner;
     private boolean isRunning;
@@ -104,7 +104,7 @@ public final class LiveShell implements LiveStreams {
                 wiring.allocator(),
                 wiring.settings().unsentLimitBytes());
         this.logs = new LiveLogs(wiring.allocator());
-        this.runner = new EffectRunner(this, ports, logs, applications, wiring.events());
+        this.runner = new EffectRunner(this, ports, logs, endpoints, wiring.events());
     }
 
     /** Returns the object that executes the core's effects. */
@@ -112,8 +112,8 @@ public final class LiveShell implements LiveStreams {
         return runner;
     }
 
-    private LiveFeed streams() {
-        return wiring.owner().streams();
+    private LiveFeed feed() {
+        return wiring.owner().liveFeed();
     }
 
     // ---- applications
@@ -128,11 +128,11 @@ public final class LiveShell implements LiveStreams {
                 publisher.fail(closeReason);
                 return;
             }
-            applications.add(stream, publisher);
+            endpoints.add(stream, publisher);
             logs.begin(stream, StreamPosition.START);
-            tell((core, now) -> core.publisherOpened(now, stream));
+            feedAndRun((core, now) -> core.publisherOpened(now, stream));
         };
-        if (!later(open)) {
+        if (!tryExecute(open)) {
             publisher.fail("this node has stopped");
         }
         return publisher;
@@ -141,7 +141,7 @@ public final class LiveShell implements LiveStreams {
     @Override
     public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
         if (TopicFilter.ofKey(topic) == null) {
-            StreamId.checkedTopic(topic);
+            StreamId.requireValidTopic(topic);
         }
         long number = subscriptionNumbers.incrementAndGet();
         LocalSubscription subscription = new LocalSubscription(this, number, listener);
@@ -150,22 +150,22 @@ public final class LiveShell implements LiveStreams {
                 listener.closed(closeReason, true);
                 return;
             }
-            applications.add(number, subscription);
-            tell((core, now) -> core.subscribed(now, number, topic, start, policy, listener::refuses));
+            endpoints.add(number, subscription);
+            feedAndRun((core, now) -> core.subscribed(now, number, topic, start, policy, listener::refuses));
         };
-        if (!later(open)) {
+        if (!tryExecute(open)) {
             listener.closed("this node has stopped", true);
         }
         return subscription;
     }
 
     @Override
-    public CompletionStage<LiveUse> use() {
-        return query(LiveCore::use, LiveUse.none(wiring.settings()));
+    public CompletionStage<LiveUsage> resourceUsage() {
+        return query(LiveCore::resourceUsage, LiveUsage.none(wiring.settings()));
     }
 
     @Override
-    public CompletionStage<List<TopicUse>> topics() {
+    public CompletionStage<List<TopicStatistics>> topics() {
         return query(LiveCore::topics, List.of());
     }
 
@@ -173,30 +173,30 @@ public final class LiveShell implements LiveStreams {
     private <T> CompletionStage<T> query(Function<LiveCore, T> question, T defaultAnswer) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable query = () -> {
-            LiveFeed streams = wiring.owner().streamsIfAny();
+            LiveFeed streams = wiring.owner().liveFeedIfCreated();
             answer.complete(streams == null ? defaultAnswer : question.apply(streams.core()));
         };
-        if (!later(query)) {
+        if (!tryExecute(query)) {
             answer.completeExceptionally(new IllegalStateException("this node has stopped"));
         }
         return answer;
     }
 
     void unsubscribe(long number) {
-        if (applications.removeSubscription(number) != null) {
-            tell((core, now) -> core.unsubscribed(now, number));
+        if (endpoints.removeSubscription(number) != null) {
+            feedAndRun((core, now) -> core.unsubscribed(now, number));
         }
     }
 
-    void logRefusal(LiveEffect.Refused refusal) {
+    void logRefusal(LiveEffect.LimitReached refusal) {
         WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), setting -> new WarningBackoff());
-        if (warnings.takeDue(wiring.nanoClock().getAsLong())) {
+        if (warnings.shouldLog(wiring.nanoClock().getAsLong())) {
             LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
         }
     }
 
     void failSubscription(long number, String reason) {
-        applications.withSubscriber(number, subscriber -> {
+        endpoints.withSubscriberListener(number, subscriber -> {
             unsubscribe(number);
             subscriber.closed(reason, true);
         });
@@ -209,8 +209,8 @@ public final class LiveShell implements LiveStreams {
         ports.open(number, link);
         long before = clockOffsetMillis;
         clockOffsetMillis = clockOffsetMillis();
-        if (clockOffsetMillis - before > CLOCK_JUMP_MILLIS && wiring.owner().streamsIfAny() != null) {
-            later(() -> tell(LiveCore::clockJumped));
+        if (clockOffsetMillis - before > CLOCK_JUMP_MILLIS && wiring.owner().liveFeedIfCreated() != null) {
+            tryExecute(() -> feedAndRun(LiveCore::clockJumped));
         }
     }
 
@@ -236,11 +236,11 @@ public final class LiveShell implements LiveStreams {
         }
         // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
         // flush, and no socket would be polled in between.
-        later(() -> {
+        tryExecute(() -> {
             LinkPorts.Port port = ports.of(number);
-            if (port != null && wiring.owner().streamsIfAny() != null) {
+            if (port != null && wiring.owner().liveFeedIfCreated() != null) {
                 port.sendBacklog();
-                tell(drained(port));
+                feedAndRun(drained(port));
             }
         });
     }
@@ -262,9 +262,9 @@ public final class LiveShell implements LiveStreams {
         }
         try {
             if (frame.type() == LiveCodec.LIVE_DATA) {
-                data(port, frame.payload());
+                handleDataFrame(port, frame.payload());
             } else {
-                control(port, frame.payload());
+                handleControlFrame(port, frame.payload());
             }
         } catch (LiveFormatException e) {
             port.link.fail(
@@ -273,22 +273,22 @@ public final class LiveShell implements LiveStreams {
         return true;
     }
 
-    private void control(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
+    private void handleControlFrame(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
         LiveFrame frame;
         try {
-            if (!LiveDecoder.knows(payload)) {
-                port.link.ignored();
+            if (!LiveDecoder.hasKnownKind(payload)) {
+                port.link.countIgnoredMessage();
             }
             frame = port.decoder.decode(payload);
         } finally {
             payload.release();
         }
         if (frame != null) {
-            tell((core, now) -> core.frameReceived(now, port.number, frame));
+            feedAndRun((core, now) -> core.frameReceived(now, port.number, frame));
         }
     }
 
-    private void data(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
+    private void handleDataFrame(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
         LiveCodec.DataHeader header;
         try {
             header = LiveCodec.readDataHeader(payload);
@@ -298,19 +298,17 @@ public final class LiveShell implements LiveStreams {
         }
         int bytes = payload.readableBytes();
         long handle = logs.received(payload);
-        streams()
-                .add((core, now) ->
-                        core.dataReceived(now, port.number, header.alias(), header.offset(), bytes, handle));
-        runSoon();
+        feed().add((core, now) -> core.dataReceived(now, port.number, header.alias(), header.offset(), bytes, handle));
+        scheduleRunCore();
     }
 
-    /** Schedules {@link #run} for the end of this event-loop iteration, so that all input is processed as one batch. */
-    private void runSoon() {
+    /** Schedules {@link #runCore} for the end of this event-loop iteration, so that all input is processed as one batch. */
+    private void scheduleRunCore() {
         if (!runScheduled) {
             runScheduled = true;
             LinkLoops.atEndOfTurn(wiring.loop(), () -> {
                 runScheduled = false;
-                run();
+                runCore();
             });
         }
     }
@@ -323,12 +321,12 @@ public final class LiveShell implements LiveStreams {
      */
     public void closePublishers() {
         leaving = true;
-        applications.publishers().forEach(publisher -> publisher.finish("this node is leaving the group"));
-        later(this::checkPublishersClosed);
+        endpoints.publishers().forEach(publisher -> publisher.closeOnLeave("this node is leaving the group"));
+        tryExecute(this::checkPublishersClosed);
     }
 
     private void checkPublishersClosed() {
-        if (leaving && !closed && applications.publishers().stream().noneMatch(LocalPublisher::isWaiting)) {
+        if (leaving && !closed && endpoints.publishers().stream().noneMatch(LocalPublisher::hasPendingWork)) {
             wiring.owner().publishersClosed();
         }
     }
@@ -337,8 +335,8 @@ public final class LiveShell implements LiveStreams {
      * Fails the publishers whose messages are not yet in the logs, once {@code banyan.live.leave-timeout} has expired.
      */
     public void failWaitingPublishers() {
-        applications.publishers().stream()
-                .filter(LocalPublisher::isWaiting)
+        endpoints.publishers().stream()
+                .filter(LocalPublisher::hasPendingWork)
                 .forEach(publisher -> publisher.fail("this node has left the group"));
     }
 
@@ -351,19 +349,19 @@ public final class LiveShell implements LiveStreams {
         }
         closed = true;
         closeReason = reason;
-        LiveFeed streams = wiring.owner().streamsIfAny();
+        LiveFeed streams = wiring.owner().liveFeedIfCreated();
         if (streams != null) {
             streams.close();
         }
         logs.discardAll();
         ports.dropBacklogs();
-        applications.end(reason, failure);
+        endpoints.endAll(reason, failure);
     }
 
     // ---- running the core
 
     /** Submits a task to the event loop. Returns false if the loop has stopped. */
-    boolean later(Runnable task) {
+    boolean tryExecute(Runnable task) {
         try {
             wiring.loop().execute(task);
             return true;
@@ -374,47 +372,47 @@ public final class LiveShell implements LiveStreams {
 
     /** Runs a task on the event loop after a delay, unless the loop has stopped by then. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
-    void after(Duration delay, Runnable task) {
+    void runAfter(Duration delay, Runnable task) {
         try {
             wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has stopped; dropped a task with a delay of {}", Durations.text(delay));
+            LOG.debug("the event loop has stopped; dropped a task with a delay of {}", Durations.format(delay));
         }
     }
 
-    /** Appends a local publisher's bytes to the log. The caller then calls {@link #published}. */
+    /** Appends a local publisher's bytes to the log. The caller then calls {@link #publishedBytesAppended}. */
     void append(StreamId stream, ByteBuf bytes) {
         logs.append(stream, bytes);
     }
 
     /** Notifies the core of the bytes that a local publisher has appended, so that they can be sent. */
-    void published(StreamId stream, long bytes) {
+    void publishedBytesAppended(StreamId stream, long bytes) {
         if (!closed) {
-            MessageScan scan = logs.scan(stream);
+            MessageScanner scan = logs.scan(stream);
             StreamPosition last = scan.last();
             long nextEnd = scan.nextEnd();
-            streams().appended((core, now) -> core.published(now, stream, bytes, last, nextEnd));
-            runSoon();
+            feed().addAppendInput((core, now) -> core.published(now, stream, bytes, last, nextEnd));
+            scheduleRunCore();
         }
     }
 
     /** Notifies the core of the message boundaries after received bytes were appended to the log. */
-    void appended(StreamId stream) {
-        MessageScan scan = logs.scan(stream);
+    void receivedBytesAppended(StreamId stream) {
+        MessageScanner scan = logs.scan(stream);
         StreamPosition last = scan.last();
         long nextEnd = scan.nextEnd();
-        streams().appended((core, now) -> core.appended(now, stream, last, nextEnd));
+        feed().addAppendInput((core, now) -> core.appended(now, stream, last, nextEnd));
     }
 
     /** Passes an input to the core, and executes the effects. */
-    void tell(LiveFeed.Call input) {
+    void feedAndRun(LiveFeed.Call input) {
         if (!closed) {
-            streams().add(input);
-            run();
+            feed().add(input);
+            runCore();
         }
     }
 
-    private void run() {
+    private void runCore() {
         if (isRunning || closed) {
             return;
         }
@@ -422,7 +420,7 @@ public final class LiveShell implements LiveStreams {
         try {
             int rounds = 0;
             do {
-                streams().run(wiring.nanoClock().getAsLong());
+                feed().run(wiring.nanoClock().getAsLong());
             } while (++rounds < ROUNDS_MAX && flushFullLinks());
         } catch (RuntimeException e) {
             wiring.owner().failed(e);
@@ -452,13 +450,13 @@ public final class LiveShell implements LiveStreams {
             return false;
         }
         hasFullLink = false;
-        LiveFeed streams = streams();
-        ports.flushFull(port -> streams.add(drained(port)));
-        return streams.isWaiting();
+        LiveFeed streams = feed();
+        ports.flushFullLinks(port -> streams.add(drained(port)));
+        return streams.hasQueuedInput();
     }
 
     private static LiveFeed.Call drained(LinkPorts.Port port) {
-        long unsentBytes = LinkPorts.unsent(port);
+        long unsentBytes = LinkPorts.measureUnsentBytes(port);
         return (core, now) -> core.linkDrained(now, port.number, unsentBytes);
     }
 
@@ -475,10 +473,10 @@ public final class LiveShell implements LiveStreams {
             flushScheduled = true;
             LinkLoops.atEndOfTurn(
                     wiring.loop(),
-                    () -> later(() -> {
+                    () -> tryExecute(() -> {
                         flushScheduled = false;
                         if (flushFullLinks()) {
-                            run();
+                            runCore();
                         }
                     }));
         }

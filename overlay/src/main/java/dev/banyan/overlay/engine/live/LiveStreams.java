@@ -1,9 +1,9 @@
 package dev.banyan.overlay.engine.live;
 
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -33,8 +33,8 @@ public interface LiveStreams {
     IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener);
 
     /** Returns the resource usage of this node's streams; fails if the node has stopped. */
-    CompletionStage<LiveUse> use();
+    CompletionStage<LiveUsage> resourceUsage();
 
     /** Returns the topics that this node knows, sorted by name; fails if the node has stopped. */
-    CompletionStage<List<TopicUse>> topics();
+    CompletionStage<List<TopicStatistics>> topics();
 }

@@ -23,8 +23,8 @@ final class LocalPublisher implements OutgoingStream {
     private final PublisherListener listener;
     private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
-    private long limit;
+    private final ArrayDeque<ByteBuf> unwritten = new ArrayDeque<>();
+    private long limitOffset;
     private long written;
     private boolean closing;
     private boolean ended;
@@ -47,13 +47,13 @@ final class LocalPublisher implements OutgoingStream {
     }
 
     @Override
-    public void askReceipt(long number, long end) {
+    public void requestReceipt(long number, long end) {
         submit(new Command.Receipt(number, end));
     }
 
     @Override
-    public void after(Duration delay, Runnable task) {
-        shell.after(delay, task);
+    public void runAfter(Duration delay, Runnable task) {
+        shell.runAfter(delay, task);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class LocalPublisher implements OutgoingStream {
 
     private void submit(Command command) {
         commands.add(command);
-        if (scheduled.compareAndSet(false, true) && !shell.later(this::runCommands)) {
+        if (scheduled.compareAndSet(false, true) && !shell.tryExecute(this::runCommands)) {
             // The event loop has stopped, so the queued commands would never be executed.
             dropCommands();
         }
@@ -75,19 +75,19 @@ final class LocalPublisher implements OutgoingStream {
             if (command instanceof Command.Bytes bytes) {
                 enqueue(bytes.messages());
             } else if (command instanceof Command.Receipt receipt && !ended) {
-                shell.tell((core, now) -> core.receiptAsked(now, stream, receipt.number(), receipt.end()));
+                shell.feedAndRun((core, now) -> core.receiptRequested(now, stream, receipt.number(), receipt.end()));
             } else if (command instanceof Command.Close) {
                 closing = true;
             }
         }
-        writeWaiting();
+        writeUpToLimit();
     }
 
     private void enqueue(ByteBuf messages) {
         if (ended || closing) {
             messages.release();
         } else {
-            waiting.add(messages);
+            unwritten.add(messages);
         }
     }
 
@@ -101,18 +101,18 @@ final class LocalPublisher implements OutgoingStream {
 
     /** Allows this publisher to append to the log up to the given offset. */
     void allowUntil(long until) {
-        limit = until;
-        writeWaiting();
+        limitOffset = until;
+        writeUpToLimit();
     }
 
-    private void writeWaiting() {
+    private void writeUpToLimit() {
         long before = written;
-        while (!ended && !waiting.isEmpty() && written < limit) {
-            ByteBuf next = waiting.element();
-            long room = limit - written;
+        while (!ended && !unwritten.isEmpty() && written < limitOffset) {
+            ByteBuf next = unwritten.element();
+            long room = limitOffset - written;
             ByteBuf part;
             if (next.readableBytes() <= room) {
-                part = waiting.remove();
+                part = unwritten.remove();
             } else {
                 part = next.readRetainedSlice((int) room);
             }
@@ -120,32 +120,32 @@ final class LocalPublisher implements OutgoingStream {
             shell.append(stream, part);
         }
         if (written > before) {
-            shell.published(stream, written - before);
+            shell.publishedBytesAppended(stream, written - before);
             listener.written(written);
         }
-        if (closing && waiting.isEmpty() && !ended) {
+        if (closing && unwritten.isEmpty() && !ended) {
             ended = true;
-            shell.tell((core, now) -> core.publisherClosed(now, stream));
+            shell.feedAndRun((core, now) -> core.publisherClosed(now, stream));
         }
     }
 
-    boolean isWaiting() {
-        return !waiting.isEmpty() || !commands.isEmpty();
+    boolean hasPendingWork() {
+        return !unwritten.isEmpty() || !commands.isEmpty();
     }
 
     /** Lets the listener submit its buffered messages, and accepts no more. Submitted messages are still written. */
-    void finish(String reason) {
+    void closeOnLeave(String reason) {
         if (!failed) {
             listener.leaving(reason);
         }
         runCommands();
         closing = true;
-        writeWaiting();
+        writeUpToLimit();
     }
 
     /** Whether the core has accepted the stream. If not, the core will not discard the log, so the shell must. */
     boolean wasAdmitted() {
-        return limit > 0;
+        return limitOffset > 0;
     }
 
     PublisherListener listener() {
@@ -154,8 +154,8 @@ final class LocalPublisher implements OutgoingStream {
 
     void fail(String reason) {
         ended = true;
-        waiting.forEach(ByteBuf::release);
-        waiting.clear();
+        unwritten.forEach(ByteBuf::release);
+        unwritten.clear();
         dropCommands();
         if (!failed) {
             failed = true;

@@ -26,30 +26,30 @@ final class LocalSubscription implements IncomingStreams {
     public void grant(long bytes) {
         granted.accumulateAndGet(bytes, Math::max);
         if (grantScheduled.compareAndSet(false, true)) {
-            shell.later(this::submitGrant);
+            shell.tryExecute(this::submitGrant);
         }
     }
 
     private void submitGrant() {
         grantScheduled.set(false);
         long bytes = granted.get();
-        shell.tell((core, now) -> core.granted(now, number, bytes));
+        shell.feedAndRun((core, now) -> core.creditGranted(now, number, bytes));
     }
 
     @Override
     public void receiveAgain(StreamId stream) {
-        shell.later(() -> shell.tell((core, now) -> core.forgeryFound(now, stream)));
+        shell.tryExecute(() -> shell.feedAndRun((core, now) -> core.forgeryFound(now, stream)));
     }
 
     @Override
     public void cancel() {
-        shell.later(() -> shell.unsubscribe(number));
+        shell.tryExecute(() -> shell.unsubscribe(number));
     }
 
     @Override
     public void drain() {
-        shell.later(() -> {
-            shell.tell((core, now) -> core.granted(now, number, Long.MAX_VALUE));
+        shell.tryExecute(() -> {
+            shell.feedAndRun((core, now) -> core.creditGranted(now, number, Long.MAX_VALUE));
             shell.unsubscribe(number);
             listener.closed("it was drained", false);
         });

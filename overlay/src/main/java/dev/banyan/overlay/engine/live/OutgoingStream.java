@@ -24,10 +24,10 @@ public interface OutgoingStream {
      * @param number the number of a message that has already been submitted
      * @param end the end offset of that message in the stream
      */
-    void askReceipt(long number, long end);
+    void requestReceipt(long number, long end);
 
     /** Runs the task on the group's event loop after the delay, unless the node has stopped by then. */
-    void after(Duration delay, Runnable task);
+    void runAfter(Duration delay, Runnable task);
 
     /** Ends the stream after the submitted messages, which are still delivered. Idempotent. */
     void close();

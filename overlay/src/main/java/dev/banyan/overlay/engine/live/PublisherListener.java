@@ -11,7 +11,7 @@ public interface PublisherListener {
     void receipt(LiveEffect.ReceiptReady receipt);
 
     /** Called when the root's count of the members that subscribe to the topic changes. */
-    void audience(int members);
+    void subscriberCountChanged(int members);
 
     /**
      * Called when the node starts leaving the group. The publisher must submit its buffered messages and close the

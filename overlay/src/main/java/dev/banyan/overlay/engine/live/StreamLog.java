@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The bytes of one stream that this node holds, by offset. Use it only on the group's event loop.
  *
  * <p>A large appended chunk is <em>retained</em>, which means referenced instead of copied, if its underlying buffer is
- * nearly full and at most {@value #PIN_FACTOR} times as large as the chunk. All other chunks are copied into slabs of up to
- * 64 KiB. A log therefore usually occupies little more memory than its size, and at worst {@value #PIN_FACTOR} times as much.
+ * nearly full and at most {@value #RETAINED_OVERHEAD_MAX} times as large as the chunk. All other chunks are copied into slabs of up to
+ * 64 KiB. A log therefore usually occupies little more memory than its size, and at worst {@value #RETAINED_OVERHEAD_MAX} times as much.
  */
 final class StreamLog {
-    private static final int PIN_FACTOR = 4;
+    private static final int RETAINED_OVERHEAD_MAX = 4;
 
     /** The fraction of a retained buffer that must hold data. Socket reads fill their buffers only at high rates. */
     private static final double RETAINED_FILL_MIN = 0.875;
@@ -122,7 +122,7 @@ final class StreamLog {
 
     private void appendPart(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        if (length >= RETAINED_BYTES_MIN && wastesLittle(bytes)) {
+        if (length >= RETAINED_BYTES_MIN && isWorthRetaining(bytes)) {
             add(new Segment(end, bytes, bytes.readerIndex(), length));
             end += length;
         } else {
@@ -131,12 +131,12 @@ final class StreamLog {
         }
     }
 
-    private static boolean wastesLittle(ByteBuf bytes) {
+    private static boolean isWorthRetaining(ByteBuf bytes) {
         ByteBuf root = bytes;
         for (ByteBuf inner = root.unwrap(); inner != null; inner = root.unwrap()) {
             root = inner;
         }
-        return (long) bytes.readableBytes() * PIN_FACTOR >= root.capacity()
+        return (long) bytes.readableBytes() * RETAINED_OVERHEAD_MAX >= root.capacity()
                 && root.writerIndex() >= RETAINED_FILL_MIN * root.capacity();
     }
 
@@ -200,7 +200,7 @@ final class StreamLog {
         release(Long.MAX_VALUE);
     }
 
-    private int find(long offset) {
+    private int segmentIndexOf(long offset) {
         int high = count - 1;
         // Most readers are near the end.
         for (int near = high; near >= 0 && near > high - 2; near--) {
@@ -233,7 +233,7 @@ final class StreamLog {
         List<ByteBuf> parts = new ArrayList<>(2);
         int left = bytes;
         long at = from;
-        for (int i = find(from); left > 0; i++) {
+        for (int i = segmentIndexOf(from); left > 0; i++) {
             Segment segment = segment(i);
             int skip = (int) (at - segment.offset);
             int part = Math.min(left, segment.length - skip);
@@ -250,7 +250,7 @@ final class StreamLog {
         ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
                 ? smallBuffer(bytes)
                 : BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
-        for (int i = find(from); copy.readableBytes() < bytes; i++) {
+        for (int i = segmentIndexOf(from); copy.readableBytes() < bytes; i++) {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
             int part = Math.min(bytes - copy.readableBytes(), segment.length - skip);
@@ -283,7 +283,7 @@ final class StreamLog {
         Segment segment = scanned;
         if (segment == null || !segment.holds(offset, Integer.BYTES)) {
             requireHeld(offset, Integer.BYTES);
-            segment = segment(find(offset));
+            segment = segment(segmentIndexOf(offset));
             scanned = segment;
         }
         if (segment.holds(offset, Integer.BYTES)) {

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /** The operations that a {@link LiveShell} needs from its group. All methods are called on the group's event loop. */
 public interface StreamsOwner {
     /** Returns the core's input queue. Creates the core and the queue on first use. */
-    LiveFeed streams();
+    LiveFeed liveFeed();
 
     /** Returns the input queue; null until this node or a neighbour has used a topic. */
     @Nullable
-    LiveFeed streamsIfAny();
+    LiveFeed liveFeedIfCreated();
 
     /** Called when the core has processed all queued inputs. The time of its next timer may then have changed. */
     void settled();

@@ -18,7 +18,7 @@ public interface SubscriberListener {
      *
      * @param at the message boundary at which the delivered bytes begin
      * @param fromNumber the number of the first message wanted, or {@link
-     *     dev.banyan.overlay.engine.live.core.LiveEffect.StreamStarted#GO_ON} for the message after the last one delivered.
+     *     dev.banyan.overlay.engine.live.core.LiveEffect.StreamStarted#AFTER_LAST_DELIVERED} for the message after the last one delivered.
      *     The listener skips earlier messages. If delivery begins after this message, the messages in between are
      *     missing.
      */
@@ -58,7 +58,7 @@ public interface SubscriberListener {
      *
      * @return microseconds since 1970; empty if the listener sets no limit
      */
-    default OptionalLong oldestMicros(StreamId stream) {
+    default OptionalLong oldestAcceptedMicros(StreamId stream) {
         return OptionalLong.empty();
     }
 

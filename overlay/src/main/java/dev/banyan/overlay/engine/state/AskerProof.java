@@ -18,7 +18,7 @@ import java.util.List;
  * @param tokens the hash of each challenge; see {@link #token}
  */
 record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
-    static final String TOPIC = QueryService.RESERVED + "asker-proof";
+    static final String TOPIC = QueryService.RESERVED_PREFIX + "asker-proof";
 
     /** Small enough that a proof and its recipients fit into a message. */
     static final int TOKENS_MAX = 512;

@@ -27,7 +27,7 @@ final class ChallengeReplies {
     private final long startNanos = System.nanoTime();
     private final List<CompletableFuture<?>> batches = new ArrayList<>();
     private SortedMap<String, Value> tokens = new TreeMap<>();
-    private CompletableFuture<Boolean> due = new CompletableFuture<>();
+    private CompletableFuture<Boolean> batchDue = new CompletableFuture<>();
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
     /** @param send sends a query, and completes when the query has ended */
@@ -46,19 +46,19 @@ final class ChallengeReplies {
         boolean isFirst = tokens.isEmpty();
         tokens.put(member, AskerProof.token(member, challenge));
         if (isFirst) {
-            due = new CompletableFuture<Boolean>().completeOnTimeout(true, pauseMillis, TimeUnit.MILLISECONDS);
+            batchDue = new CompletableFuture<Boolean>().completeOnTimeout(true, pauseMillis, TimeUnit.MILLISECONDS);
             pauseMillis = Math.min(
                     2 * pauseMillis,
                     Math.max(
                             FIRST_PAUSE_MILLIS,
                             Math.min(query.atMostMillis(), PermittedAskers.CHALLENGE_LIFETIME.toMillis()) / 8));
-            batches.add(due.thenComposeAsync(any -> reply(takeTokens()), executor));
+            batches.add(batchDue.thenComposeAsync(any -> sendProofs(takeTokens()), executor));
         }
     }
 
     /** Replies to the remaining challenges, because no more will arrive. Completes when all replies have ended. */
     synchronized CompletableFuture<Void> finish() {
-        due.complete(true);
+        batchDue.complete(true);
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
     }
 
@@ -68,13 +68,13 @@ final class ChallengeReplies {
         return taken;
     }
 
-    private CompletableFuture<Void> reply(Map<String, Value> batch) {
+    private CompletableFuture<Void> sendProofs(Map<String, Value> batch) {
         long leftMillis = query.atMostMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         List<CompletableFuture<?>> sent = new ArrayList<>();
         List<String> members = List.copyOf(batch.keySet());
         for (int from = 0; from < members.size() && leftMillis > 0; from += AskerProof.TOKENS_MAX) {
-            for (List<String> part :
-                    QueryService.split(members.subList(from, Math.min(members.size(), from + AskerProof.TOKENS_MAX)))) {
+            for (List<String> part : QueryService.splitRecipients(
+                    members.subList(from, Math.min(members.size(), from + AskerProof.TOKENS_MAX)))) {
                 long id = QuerySignatures.nonce();
                 AskerProof proof = AskerProof.sign(
                         signatures, query, id, part.stream().map(batch::get).toList());

@@ -23,7 +23,7 @@ import java.util.Map;
 public final class EntrySeals {
     private static final int DIGEST_BYTES = 32;
 
-    private record Signed(String owner, Seal seal) {}
+    private record OwnerAndSeal(String owner, Seal seal) {}
 
     private final String group;
     private final MessageSignatures signatures;
@@ -43,7 +43,7 @@ public final class EntrySeals {
         Value certificates = new Value(new FieldWriter()
                 .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
                 .toBytes());
-        Proof proof = signatures.sign(Kind.STATE, group, entries.get(0).owner(), content(certificates, digests));
+        Proof proof = signatures.sign(Kind.STATE, group, entries.get(0).owner(), signedContent(certificates, digests));
         // The certificate may have been renewed in between.
         return proof.chain().equals(chain)
                 ? new Seal(certificates, digests, new Value(proof.signature()))
@@ -52,23 +52,23 @@ public final class EntrySeals {
 
     /** Returns the verdict on each entry, which must have a seal. A seal that several entries share is verified once. */
     public List<Verdict> verify(List<Entry> entries) {
-        Map<Signed, Verdict> verdicts = new HashMap<>();
+        Map<OwnerAndSeal, Verdict> verdicts = new HashMap<>();
         return entries.stream()
                 .map(entry -> {
                     Seal seal = entry.seal().orElseThrow();
                     return containsDigestOf(seal, entry)
-                            ? verdicts.computeIfAbsent(new Signed(entry.owner(), seal), this::verify)
+                            ? verdicts.computeIfAbsent(new OwnerAndSeal(entry.owner(), seal), this::verify)
                             : Verdict.FORGED;
                 })
                 .toList();
     }
 
-    private Verdict verify(Signed signed) {
+    private Verdict verify(OwnerAndSeal signed) {
         Seal seal = signed.seal();
         try {
             Proof proof = proof(seal.certificates(), seal.signature().bytes());
             return signatures.verify(
-                    Kind.STATE, group, signed.owner(), content(seal.certificates(), seal.digests()), proof);
+                    Kind.STATE, group, signed.owner(), signedContent(seal.certificates(), seal.digests()), proof);
         } catch (IllegalArgumentException e) {
             return Verdict.FORGED;
         }
@@ -77,15 +77,15 @@ public final class EntrySeals {
     /**
      * Whether the author's certificate chain, which once passed verification, has since been revoked or has lost its trusted CA.
      *
-     * @param hasLostAuthority whether a CA has been removed since the verification; only then is every chain checked, which is expensive
+     * @param wasCaRemoved whether a CA has been removed since the verification; only then is every chain checked, which is expensive
      */
-    public boolean isDistrusted(Author author, boolean hasLostAuthority) {
+    public boolean isDistrusted(Author author, boolean wasCaRemoved) {
         PeerTrust trust = signatures.tls().trust();
-        if (!hasLostAuthority && trust.revocationsOf(author.owner()).isEmpty()) {
+        if (!wasCaRemoved && trust.revocationsOf(author.owner()).isEmpty()) {
             return false;
         }
         Proof proof = proof(author.certificates(), new byte[0]);
-        return !trust.covering(proof.signer()).isEmpty() || !trust.isAnchored(proof.chain());
+        return !trust.revocationsCovering(proof.signer()).isEmpty() || !trust.isAnchored(proof.chain());
     }
 
     private static Proof proof(Value certificates, byte[] signature) {
@@ -96,7 +96,7 @@ public final class EntrySeals {
                 .array());
     }
 
-    private static byte[] content(Value certificates, Value digests) {
+    private static byte[] signedContent(Value certificates, Value digests) {
         return new FieldWriter()
                 .bytes(certificates.bytes())
                 .bytes(digests.bytes())

@@ -49,7 +49,7 @@ record Outcome(Type type, Value content) {
                 : Optional.empty();
     }
 
-    StateMessage.Answer answerOf(String member) {
+    StateMessage.Answer toAnswerFrom(String member) {
         return new StateMessage.Answer(member, value(), failure());
     }
 }

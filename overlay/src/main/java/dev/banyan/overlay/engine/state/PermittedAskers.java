@@ -32,11 +32,11 @@ final class PermittedAskers {
     }
 
     /** A query that waits for its asker's signature. */
-    record Held(StateMessage.Asked query, NodeNames askers, Value token, long sinceNanos) {}
+    record HeldQuery(StateMessage.Asked query, NodeNames askers, Value token, long sinceNanos) {}
 
     private final QuerySignatures signatures;
     private final LongSupplier nanoClock;
-    private final Map<Long, Held> held = new BoundedMap<>(HELD_MAX);
+    private final Map<Long, HeldQuery> held = new BoundedMap<>(HELD_MAX);
 
     PermittedAskers(QuerySignatures signatures, LongSupplier nanoClock) {
         this.signatures = signatures;
@@ -52,23 +52,23 @@ final class PermittedAskers {
                 .number(QuerySignatures.nonce())
                 .number(QuerySignatures.nonce())
                 .toBytes());
-        expire();
+        dropExpired();
         held.put(
                 query.id(),
-                new Held(query, askers, AskerProof.token(signatures.self(), challenge), nanoClock.getAsLong()));
+                new HeldQuery(query, askers, AskerProof.token(signatures.self(), challenge), nanoClock.getAsLong()));
         return new Outcome(Outcome.Type.CHALLENGE, challenge);
     }
 
     /** Verifies the {@link AskerProof} in {@code carrier}, and returns the held query. An invalid proof does not use up the challenge. */
-    synchronized Held admit(StateMessage.Asked carrier) throws RefusedException {
+    synchronized HeldQuery verifyAndRelease(StateMessage.Asked carrier) throws RefusedException {
         AskerProof proof;
         try {
             proof = AskerProof.decode(carrier.question());
         } catch (IllegalArgumentException malformed) {
             throw refusal(carrier.topic(), Verdict.FORGED.reason());
         }
-        expire();
-        Held waiting = held.get(proof.queryId());
+        dropExpired();
+        HeldQuery waiting = held.get(proof.queryId());
         if (waiting == null || !proof.tokens().contains(waiting.token())) {
             throw refusal(
                     carrier.topic(), "its signature has expired, has been used, or is for another member; ask again");
@@ -88,13 +88,13 @@ final class PermittedAskers {
         return waiting;
     }
 
-    private void expire() {
+    private void dropExpired() {
         long nowNanos = nanoClock.getAsLong();
         held.values().removeIf(one -> nowNanos - one.sinceNanos() > CHALLENGE_LIFETIME.toNanos());
     }
 
     private RefusedException refusal(String topic, String reason) {
-        signatures.node().rejected(Kind.QUERY, 1, "query " + QueryService.printable(topic), reason);
+        signatures.node().recordRejections(Kind.QUERY, 1, "query " + QueryService.printable(topic), reason);
         return new RefusedException(reason);
     }
 }

@@ -55,7 +55,7 @@ public final class QueryService {
         /** Reports to the asker that this node's responder has failed. */
         void failed(long id, String reason);
 
-        /** Delivers the authentic responses among those that were passed to {@link QueryService#unverified}. */
+        /** Delivers the authentic responses among those that were passed to {@link QueryService#verifyResponses}. */
         default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
         /** Names of all members that are known now. */
@@ -66,7 +66,7 @@ public final class QueryService {
          *
          * @throws OverlayException if one of them matches no member
          */
-        List<String> named(List<String> namesAndLabels);
+        List<String> resolveNames(List<String> namesAndLabels);
 
         /** Returns the members with these names or labels that have failed in the last 24 hours. An empty list matches all members. */
         default List<String> unreachable(List<String> namesAndLabels) {
@@ -74,11 +74,11 @@ public final class QueryService {
         }
 
         /** The threads on which application callbacks may run. */
-        Executor callbacks();
+        Executor callbackExecutor();
     }
 
     /** The responses to a query, and the names of the addressed members that sent none. */
-    record Gathered(Map<String, StateMessage.Answer> byMember, List<String> silent) {}
+    record GatheredResponses(Map<String, StateMessage.Answer> byMember, List<String> silent) {}
 
     /** Computes the responses to the queries of one topic. */
     interface Responder {
@@ -87,10 +87,10 @@ public final class QueryService {
     }
 
     /** The prefix of the topics of Banyan's own queries. */
-    public static final String RESERVED = Tables.RESERVED;
+    public static final String RESERVED_PREFIX = Tables.RESERVED_PREFIX;
 
     /** The topic of the members' reports on deployments, whose signatures have the kind {@code REPORT} instead of {@code RESPONSE}. */
-    public static final String DEPLOYMENT_REPORT = RESERVED + "deploy-report";
+    public static final String DEPLOYMENT_REPORT_TOPIC = RESERVED_PREFIX + "deploy-report";
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -105,11 +105,11 @@ public final class QueryService {
     private static final int FAILURE_CHARS_MAX = 300;
 
     private static final int THREADS = 8;
-    private static final int WAITING_MAX = 1000;
+    private static final int QUEUED_QUERIES_MAX = 1000;
     private static final int IDLE_SECONDS = 10;
 
     /** Runs the blocking responders of applications, for all nodes of this JVM. */
-    private static final class Threads {
+    private static final class ResponderThreads {
         static final ThreadPoolExecutor POOL = pool();
 
         private static ThreadPoolExecutor pool() {
@@ -118,10 +118,10 @@ public final class QueryService {
                     THREADS,
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(WAITING_MAX),
+                    new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX),
                     LibraryThreads.factory("banyan-answers", true));
             pool.allowCoreThreadTimeOut(true);
-            return LibraryThreads.drainedWithLastNode(pool);
+            return LibraryThreads.endThreadsWithLastNode(pool);
         }
     }
 
@@ -131,7 +131,7 @@ public final class QueryService {
             Optional<ResponseVerifier> verifier) {}
 
     /** A responder that runs only for queries that one of {@code askers} has signed. */
-    private record Restricted(NodeNames askers, Responder responder) implements Responder {
+    private record RestrictedResponder(NodeNames askers, Responder responder) implements Responder {
         @Override
         public CompletableFuture<Optional<Value>> answer(Value question) {
             return responder.answer(question);
@@ -139,25 +139,25 @@ public final class QueryService {
     }
 
     private final Group group;
-    private final int questionBytesMax;
+    private final int contentBytesMax;
     private final Map<String, Responder> responders = new ConcurrentHashMap<>();
     /** Features that start on their first query, by the prefix of their query topics. */
-    private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
+    private final Map<String, Lazy<?>> featuresByTopicPrefix = new ConcurrentHashMap<>();
 
-    private final Map<Long, OpenQuery> open = new ConcurrentHashMap<>();
+    private final Map<Long, OpenQuery> openQueries = new ConcurrentHashMap<>();
 
     private final Set<String> unsignedTopics = ConcurrentHashMap.newKeySet();
     private final QuerySignatures signatures;
     private final PermittedAskers permitted;
 
     /** Creates the service for a node without certificates. */
-    public QueryService(int questionBytesMax, Group group) {
-        this(questionBytesMax, group, QuerySignatures.none());
+    public QueryService(int contentBytesMax, Group group) {
+        this(contentBytesMax, group, QuerySignatures.none());
     }
 
-    /** @param questionBytesMax the maximum size of the content of a query or response */
-    public QueryService(int questionBytesMax, Group group, QuerySignatures signatures) {
-        this.questionBytesMax = questionBytesMax;
+    /** @param contentBytesMax the maximum size of the content of a query or response */
+    public QueryService(int contentBytesMax, Group group, QuerySignatures signatures) {
+        this.contentBytesMax = contentBytesMax;
         this.group = group;
         this.signatures = signatures;
         this.permitted = new PermittedAskers(signatures, System::nanoTime);
@@ -170,45 +170,46 @@ public final class QueryService {
 
     /** Returns the API for a topic's queries and responder. Throws {@link OverlayException} if the name is invalid or reserved. */
     public <Q, A> Questions<Q, A> questions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
-        if (topic.startsWith(RESERVED)) {
-            throw new OverlayException("the query name " + topic + " starts with the reserved prefix " + RESERVED
+        if (topic.startsWith(RESERVED_PREFIX)) {
+            throw new OverlayException("the query name " + topic + " starts with the reserved prefix " + RESERVED_PREFIX
                     + "; choose another name");
         }
-        return reserved(topic, questions, answers);
+        return reservedQuestions(topic, questions, answers);
     }
 
     /** As {@link #questions}, but accepts a reserved topic. */
-    public <Q, A> Questions<Q, A> reserved(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
+    public <Q, A> Questions<Q, A> reservedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
         try {
-            return new TypedQuestions<>(Entry.requireTable(topic), questions, answers, this);
+            return new TypedQuestions<>(Entry.requireValidTableName(topic), questions, answers, this);
         } catch (IllegalArgumentException e) {
             throw new OverlayException("invalid query name: " + e.getMessage(), e);
         }
     }
 
-    Executor threads() {
-        return Threads.POOL;
+    Executor responderExecutor() {
+        return ResponderThreads.POOL;
     }
 
     /** Wraps the content of a query or response. Throws {@link OverlayException} if the content is too large. */
-    Value checked(byte[] bytes, String subject) {
-        if (bytes.length > questionBytesMax) {
-            throw new OverlayException("the " + subject + " has " + bytes.length + " bytes, at most " + questionBytesMax
+    Value requireWithinSizeLimit(byte[] bytes, String subject) {
+        if (bytes.length > contentBytesMax) {
+            throw new OverlayException("the " + subject + " has " + bytes.length + " bytes, at most " + contentBytesMax
                     + " are allowed (banyan.state.value-limit)");
         }
         return new Value(bytes);
     }
 
-    CompletableFuture<Gathered> ask(String topic, Value question, Duration atMost, List<String> to) {
+    CompletableFuture<GatheredResponses> ask(String topic, Value question, Duration atMost, List<String> to) {
         if (atMost.toMillis() < 1 || atMost.compareTo(TIMEOUT_MAX) > 0) {
-            throw new OverlayException("the query timeout must be between 1 ms and 1 h, was " + Durations.text(atMost));
+            throw new OverlayException(
+                    "the query timeout must be between 1 ms and 1 h, was " + Durations.format(atMost));
         }
-        List<String> names = group.named(to);
+        List<String> names = group.resolveNames(to);
         Collection<String> expected = names.isEmpty() ? group.members() : names;
         // Features that use reserved queries have their own rules for members that are down.
-        List<String> failed = topic.startsWith(RESERVED) ? List.of() : group.unreachable(to);
+        List<String> failed = topic.startsWith(RESERVED_PREFIX) ? List.of() : group.unreachable(to);
         Map<String, StateMessage.Answer> responses = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] parts = split(names).stream()
+        CompletableFuture<?>[] parts = splitRecipients(names).stream()
                 .map(part -> send(
                         newQuery(topic, question, atMost, part),
                         part.isEmpty() ? expected : part,
@@ -216,12 +217,12 @@ public final class QueryService {
                 .toArray(CompletableFuture<?>[]::new);
         // Never on the event loop, because the application's callback may block.
         return CompletableFuture.allOf(parts)
-                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(responses)), group.callbacks());
+                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(responses)), group.callbackExecutor());
     }
 
-    private static Gathered gathered(
+    private static GatheredResponses gathered(
             Collection<String> expected, List<String> failed, Map<String, StateMessage.Answer> responses) {
-        return new Gathered(
+        return new GatheredResponses(
                 responses,
                 Stream.concat(expected.stream(), failed.stream())
                         .distinct()
@@ -230,7 +231,7 @@ public final class QueryService {
     }
 
     /** Splits recipients into lists that fit into a message. An empty list, which means all members, stays one list. */
-    static List<List<String>> split(List<String> names) {
+    static List<List<String>> splitRecipients(List<String> names) {
         List<List<String>> parts = new ArrayList<>();
         int start = 0;
         int chars = 0;
@@ -272,7 +273,7 @@ public final class QueryService {
             Consumer<StateMessage.Answer> listener) {
         List<String> names = to.stream().toList();
         return send(
-                newQuery(topic, new Value(content.apply(questionBytesMax)), atMost, names),
+                newQuery(topic, new Value(content.apply(contentBytesMax)), atMost, names),
                 names.isEmpty() ? group.members() : names,
                 listener);
     }
@@ -293,13 +294,13 @@ public final class QueryService {
 
     /** Starts a feature, which registers its responders, when a query with this prefix arrives. */
     public void startOnQuery(String prefix, Lazy<?> feature) {
-        features.put(prefix, feature);
+        featuresByTopicPrefix.put(prefix, feature);
     }
 
     @Nullable
     Responder responder(String topic) {
         // Call start() even if a responder is registered, because another thread may still be starting the feature.
-        for (Map.Entry<String, Lazy<?>> feature : features.entrySet()) {
+        for (Map.Entry<String, Lazy<?>> feature : featuresByTopicPrefix.entrySet()) {
             if (topic.startsWith(feature.getKey())) {
                 feature.getValue().start();
             }
@@ -316,38 +317,38 @@ public final class QueryService {
     private CompletableFuture<?> send(
             StateMessage.Asked question, Collection<String> expected, Consumer<StateMessage.Answer> listener) {
         if (!question.wantsSignatures()) {
-            return await(question, expected, listener, Optional.empty());
+            return sendAndCollect(question, expected, listener, Optional.empty());
         }
         ResponseVerifier verifier = new ResponseVerifier(signatures, question);
-        if (question.topic().startsWith(RESERVED)) {
+        if (question.topic().startsWith(RESERVED_PREFIX)) {
             // Responders of reserved topics accept every asker, so they send no challenges.
-            return await(question, expected, listener, Optional.of(verifier));
+            return sendAndCollect(question, expected, listener, Optional.of(verifier));
         }
         ChallengeReplies replies = new ChallengeReplies(
-                signatures, question, group.callbacks(), proof -> send(proof, proof.to(), listener));
+                signatures, question, group.callbackExecutor(), proof -> send(proof, proof.to(), listener));
         Consumer<StateMessage.Answer> unlessChallenged = answer -> verifier.challengeOf(answer.member())
                 .ifPresentOrElse(challenge -> replies.add(answer.member(), challenge), () -> listener.accept(answer));
-        return await(question, expected, unlessChallenged, Optional.of(verifier))
+        return sendAndCollect(question, expected, unlessChallenged, Optional.of(verifier))
                 .thenCompose(over -> replies.finish());
     }
 
-    private CompletableFuture<Boolean> await(
+    private CompletableFuture<Boolean> sendAndCollect(
             StateMessage.Asked question,
             Collection<String> expected,
             Consumer<StateMessage.Answer> listener,
             Optional<ResponseVerifier> verifier) {
         OpenQuery waiting = new OpenQuery(listener, new CompletableFuture<>(), verifier);
-        open.put(question.id(), waiting);
+        openQueries.put(question.id(), waiting);
         try {
             group.ask(question, expected);
         } catch (OverlayException e) {
-            open.remove(question.id());
+            openQueries.remove(question.id());
             throw e;
         }
         return waiting.over()
                 .completeOnTimeout(true, question.atMostMillis() + FALLBACK_DELAY.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((over, failure) -> {
-                    open.remove(question.id());
+                    openQueries.remove(question.id());
                     verifier.ifPresent(ResponseVerifier::close);
                 });
     }
@@ -373,20 +374,20 @@ public final class QueryService {
         } catch (IllegalArgumentException e) {
             throw new OverlayException("invalid permitted asker: " + e.getMessage(), e);
         }
-        if (names.containsAll()) {
+        if (names.matchesEveryNode()) {
             return responder;
         }
         if (!signatures.node().canSign()) {
             throw new OverlayException(
                     "a list of permitted askers needs certificates, and this node has none; run 'banyan init' or 'banyan join', or set banyan.security.certificate");
         }
-        return new Restricted(names, responder);
+        return new RestrictedResponder(names, responder);
     }
 
     /** Restricts a responder to the queries of this node and the deployers, unless no deployers are configured or the topic is reserved. */
     Responder restrictedByDefault(String topic, Responder responder) {
         Optional<NodeNames> deployers = signatures.node().deployers();
-        if (deployers.isEmpty() || topic.startsWith(RESERVED)) {
+        if (deployers.isEmpty() || topic.startsWith(RESERVED_PREFIX)) {
             return responder;
         }
         List<String> askers = new ArrayList<>(deployers.get().patterns());
@@ -401,21 +402,24 @@ public final class QueryService {
     // ---- input from the group, on its event loop
 
     /** Runs the responder for a query that has arrived, or challenges its asker. */
-    public void asked(StateMessage.Asked query) {
+    public void queryReceived(StateMessage.Asked query) {
         try {
             if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
-                PermittedAskers.Held held = permitted.admit(query);
+                PermittedAskers.HeldQuery held = permitted.verifyAndRelease(query);
                 Responder responder = responders.get(held.query().topic());
                 // The responder may have been replaced by one with other permitted askers.
-                boolean isSame = responder instanceof Restricted restricted
+                boolean isSame = responder instanceof RestrictedResponder restricted
                         && restricted.askers().equals(held.askers());
-                run(query, held.query(), () -> isSame ? responder : null);
+                runResponder(query, held.query(), () -> isSame ? responder : null);
             } else {
                 Responder responder = responders.get(query.topic());
-                if (responder instanceof Restricted restricted) {
+                if (responder instanceof RestrictedResponder restricted) {
                     reply(query, permitted.challenge(query, restricted.askers()));
                 } else {
-                    run(query, query, () -> query.topic().startsWith(RESERVED) ? responder(query.topic()) : responder);
+                    runResponder(
+                            query,
+                            query,
+                            () -> query.topic().startsWith(RESERVED_PREFIX) ? responder(query.topic()) : responder);
                 }
             }
         } catch (PermittedAskers.RefusedException e) {
@@ -425,7 +429,8 @@ public final class QueryService {
 
     /** Runs the responder of a query, and responds to {@code carrier}: the query itself, or the query with its {@link AskerProof}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void run(StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {
+    private void runResponder(
+            StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {
         CompletableFuture<Optional<Value>> answer;
         try {
             Responder responder = lookUp.get();
@@ -434,7 +439,7 @@ public final class QueryService {
                     : responder.answer(query.question());
         } catch (RejectedExecutionException e) {
             answer = CompletableFuture.failedFuture(
-                    new OverlayException("more than " + WAITING_MAX + " queries are waiting for a response"));
+                    new OverlayException("more than " + QUEUED_QUERIES_MAX + " queries are waiting for a response"));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -459,7 +464,7 @@ public final class QueryService {
     private void reply(StateMessage.Asked query, Outcome outcome) {
         long id = query.id();
         if (query.wantsSignatures() && signatures.node().canSign()) {
-            group.answered(id, Optional.of(signatures.seal(query, outcome, open.containsKey(id))));
+            group.answered(id, Optional.of(signatures.encodeEnvelope(query, outcome, openQueries.containsKey(id))));
         } else {
             outcome.failure()
                     .ifPresentOrElse(reason -> group.failed(id, reason), () -> group.answered(id, outcome.value()));
@@ -467,11 +472,11 @@ public final class QueryService {
     }
 
     /** Verifies the signatures of responses off the event loop, and passes the authentic responses to {@link Group#verified}. */
-    public void unverified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        Optional.ofNullable(open.get(id))
+    public void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        Optional.ofNullable(openQueries.get(id))
                 .flatMap(OpenQuery::verifier)
                 .ifPresent(verifier -> verifier.submit(
-                        answers, group.callbacks(), authentic -> group.verified(id, authentic, waveOver)));
+                        answers, group.callbackExecutor(), authentic -> group.verified(id, authentic, waveOver)));
     }
 
     /** Converts text to one short line that is safe for messages and terminals. */
@@ -485,7 +490,7 @@ public final class QueryService {
 
     /** Passes responses to the listener of one of this node's queries. If {@code last} is true, the query ends. */
     public void answers(long id, List<StateMessage.Answer> answers, boolean last) {
-        OpenQuery waiting = open.get(id);
+        OpenQuery waiting = openQueries.get(id);
         if (waiting == null) {
             return;
         }

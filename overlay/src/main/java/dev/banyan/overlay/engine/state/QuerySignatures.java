@@ -18,8 +18,9 @@ import java.util.Arrays;
  * <p>A signed response travels as an ordinary value that encodes an {@link Envelope}. The asker unwraps it, so applications never see it.
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {
-    static final String TAG = "banyan signed response 1";
-    private static final byte[] PREFIX = new FieldWriter().text(TAG).toBytes();
+    static final String ENVELOPE_TAG = "banyan signed response 1";
+    private static final byte[] ENVELOPE_PREFIX =
+            new FieldWriter().text(ENVELOPE_TAG).toBytes();
 
     /** Initialized on first use, which a node without certificates never reaches. */
     private static final class Nonces {
@@ -50,22 +51,24 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
     }
 
     static Kind responseKind(String topic) {
-        return topic.equals(QueryService.DEPLOYMENT_REPORT) ? Kind.REPORT : Kind.RESPONSE;
+        return topic.equals(QueryService.DEPLOYMENT_REPORT_TOPIC) ? Kind.REPORT : Kind.RESPONSE;
     }
 
     /** @param isOwn whether this node is the asker; the response then passes no relay and needs no signature */
-    Value seal(StateMessage.Asked query, Outcome outcome, boolean isOwn) {
+    Value encodeEnvelope(StateMessage.Asked query, Outcome outcome, boolean isOwn) {
         byte[] proof = isOwn ? new byte[0] : sign(responseKind(query.topic()), statement(digest(query), outcome));
-        return new Value(outcome.write(new FieldWriter().text(TAG)).bytes(proof).toBytes());
+        return new Value(
+                outcome.write(new FieldWriter().text(ENVELOPE_TAG)).bytes(proof).toBytes());
     }
 
-    static boolean isSealed(Value response) {
+    static boolean isEnvelope(Value response) {
         byte[] bytes = response.bytes();
-        return bytes.length >= PREFIX.length && Arrays.equals(PREFIX, 0, PREFIX.length, bytes, 0, PREFIX.length);
+        return bytes.length >= ENVELOPE_PREFIX.length
+                && Arrays.equals(ENVELOPE_PREFIX, 0, ENVELOPE_PREFIX.length, bytes, 0, ENVELOPE_PREFIX.length);
     }
 
     /** @throws IllegalArgumentException if the response is malformed */
-    static Envelope open(Value response) {
+    static Envelope decodeEnvelope(Value response) {
         FieldReader in = new FieldReader(response.bytes());
         in.bytes();
         return new Envelope(Outcome.read(in), new Value(in.bytes()));

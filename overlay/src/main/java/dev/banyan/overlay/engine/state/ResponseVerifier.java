@@ -31,14 +31,14 @@ final class ResponseVerifier {
     private final Kind kind;
     private final byte[] digest;
     private final Set<String> recipients;
-    private final Set<String> accepted = new HashSet<>();
+    private final Set<String> acceptedMembers = new HashSet<>();
 
     /** The normalized names of the signers. Certificates ignore case, so a member could otherwise respond under many spellings. */
     private final Set<String> signers = new HashSet<>();
 
     private final Map<String, Value> challenges = new ConcurrentHashMap<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+    private CompletableFuture<?> lastVerification = CompletableFuture.completedFuture(true);
     private volatile boolean isClosed;
 
     ResponseVerifier(QuerySignatures signatures, StateMessage.Asked query) {
@@ -58,12 +58,14 @@ final class ResponseVerifier {
             return;
         }
         queuedBytes.addAndGet(bytes);
-        last = last.thenRunAsync(() -> then.accept(verify(responses)), executor).handle((done, failure) -> {
-            if (failure != null) {
-                LOG.warn("cannot verify the responses to query {}", topic, failure);
-            }
-            return queuedBytes.addAndGet(-bytes);
-        });
+        lastVerification = lastVerification
+                .thenRunAsync(() -> then.accept(verify(responses)), executor)
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("cannot verify the responses to query {}", topic, failure);
+                    }
+                    return queuedBytes.addAndGet(-bytes);
+                });
     }
 
     /** Stops verifying, because the query has ended. */
@@ -80,9 +82,9 @@ final class ResponseVerifier {
     List<StateMessage.Answer> verify(List<StateMessage.Answer> responses) {
         List<StateMessage.Answer> authentic = new ArrayList<>();
         for (StateMessage.Answer response : responses) {
-            if (!isClosed && !accepted.contains(response.member())) {
+            if (!isClosed && !acceptedMembers.contains(response.member())) {
                 check(response).ifPresent(one -> {
-                    accepted.add(one.member());
+                    acceptedMembers.add(one.member());
                     authentic.add(one);
                 });
             }
@@ -95,13 +97,13 @@ final class ResponseVerifier {
         if (!recipients.isEmpty() && !recipients.contains(member)) {
             return reject(member, "the query was not addressed to that member");
         }
-        Optional<Value> sealed = response.value().filter(QuerySignatures::isSealed);
+        Optional<Value> sealed = response.value().filter(QuerySignatures::isEnvelope);
         if (sealed.isEmpty()) {
             return reject(member, "it is not signed; a relay may have forged it");
         }
         QuerySignatures.Envelope envelope;
         try {
-            envelope = QuerySignatures.open(sealed.get());
+            envelope = QuerySignatures.decodeEnvelope(sealed.get());
         } catch (IllegalArgumentException malformed) {
             return reject(member, Verdict.FORGED.reason());
         }
@@ -119,13 +121,14 @@ final class ResponseVerifier {
         if (outcome.type() == Outcome.Type.CHALLENGE) {
             challenges.put(member, outcome.content());
         }
-        return Optional.of(outcome.answerOf(member));
+        return Optional.of(outcome.toAnswerFrom(member));
     }
 
     private Optional<StateMessage.Answer> reject(String member, String reason) {
         signatures
                 .node()
-                .rejected(kind, 1, "a response of " + QueryService.printable(member) + " to query " + topic, reason);
+                .recordRejections(
+                        kind, 1, "a response of " + QueryService.printable(member) + " to query " + topic, reason);
         return Optional.empty();
     }
 }

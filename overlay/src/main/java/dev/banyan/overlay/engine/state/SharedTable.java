@@ -54,10 +54,10 @@ final class SharedTable<T> implements StateTable<T> {
 
     @Override
     public Optional<MemberValue<T>> get(String member) {
-        return Optional.ofNullable(tables.get(name, member)).map(this::read);
+        return Optional.ofNullable(tables.get(name, member)).map(this::toMemberValue);
     }
 
-    private MemberValue<T> read(Tables.Row row) {
+    private MemberValue<T> toMemberValue(Tables.Row row) {
         Entry entry = row.entry();
         T value = codec.decode(entry.value().orElseThrow(), "the value of " + entry.owner() + " in table " + name);
         Instant written = Instant.ofEpochMilli(entry.writtenMillis());
@@ -66,14 +66,14 @@ final class SharedTable<T> implements StateTable<T> {
 
     @Override
     public List<MemberValue<T>> all() {
-        return tables.of(name).values().stream()
-                .flatMap(row -> readable(row).stream())
+        return tables.rowsOf(name).values().stream()
+                .flatMap(row -> toMemberValueOrWarn(row).stream())
                 .toList();
     }
 
-    private Optional<MemberValue<T>> readable(Tables.Row row) {
+    private Optional<MemberValue<T>> toMemberValueOrWarn(Tables.Row row) {
         try {
-            return Optional.of(read(row));
+            return Optional.of(toMemberValue(row));
         } catch (OverlayException e) {
             LOG.warn("{}", e.getMessage());
             return Optional.empty();
@@ -92,17 +92,17 @@ final class SharedTable<T> implements StateTable<T> {
 
     @Override
     public Subscription onChange(Consumer<? super StateChange<T>> listener) {
-        return FeedSubscription.<StateChange<T>>start("table " + name, Changes::new, listener);
+        return FeedSubscription.<StateChange<T>>start("table " + name, ChangeFeed::new, listener);
     }
 
     /** Reads each value when the listener is ready for it, so that a slow listener needs no buffer. */
-    private final class Changes implements Feed<StateChange<T>> {
+    private final class ChangeFeed implements Feed<StateChange<T>> {
         private final TableWatch watch = tables.watch(name);
         private final Runnable wake;
         private @Nullable CompletableFuture<Optional<String>> next;
         private boolean exhausted;
 
-        Changes(Runnable wake) {
+        ChangeFeed(Runnable wake) {
             this.wake = wake;
         }
 
@@ -145,7 +145,7 @@ final class SharedTable<T> implements StateTable<T> {
         if (row == null) {
             return List.of(new StateChange<>(member, Optional.empty()));
         }
-        return readable(row)
+        return toMemberValueOrWarn(row)
                 .map(value -> List.of(new StateChange<>(member, Optional.of(value))))
                 .orElse(List.of());
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class TableWatch {
     private final String table;
     private final LinkedHashSet<String> changedMembers = new LinkedHashSet<>();
-    private @Nullable CompletableFuture<Optional<String>> waiting;
+    private @Nullable CompletableFuture<Optional<String>> waitingReader;
     private boolean ended;
 
     TableWatch(String table) {
@@ -24,7 +24,7 @@ final class TableWatch {
     synchronized CompletableFuture<Optional<String>> next() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         if (changedMembers.isEmpty() && !ended) {
-            waiting = answer;
+            waitingReader = answer;
         } else {
             answer.complete(takeFirstChanged());
         }
@@ -40,8 +40,8 @@ final class TableWatch {
     void changed(String member) {
         CompletableFuture<Optional<String>> reader;
         synchronized (this) {
-            reader = waiting;
-            waiting = null;
+            reader = waitingReader;
+            waitingReader = null;
             if (reader == null) {
                 changedMembers.add(member);
                 return;
@@ -54,8 +54,8 @@ final class TableWatch {
         CompletableFuture<Optional<String>> reader;
         synchronized (this) {
             ended = true;
-            reader = waiting;
-            waiting = null;
+            reader = waitingReader;
+            waitingReader = null;
         }
         if (reader != null) {
             reader.complete(Optional.empty());

@@ -43,9 +43,9 @@ public final class Tables {
     record Row(Entry entry, boolean alive) {}
 
     /** The prefix of the names of Banyan's own tables. */
-    public static final String RESERVED = "banyan.";
+    public static final String RESERVED_PREFIX = "banyan.";
 
-    private static final NavigableMap<String, Row> NONE = Collections.unmodifiableNavigableMap(new TreeMap<>());
+    private static final NavigableMap<String, Row> EMPTY_TABLE = Collections.unmodifiableNavigableMap(new TreeMap<>());
 
     private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
@@ -54,12 +54,12 @@ public final class Tables {
     private final Writer writer;
     private final Map<String, NavigableMap<String, Row>> tables = new ConcurrentHashMap<>();
     /** This node's current values, by table. */
-    private final Map<String, Value> own = new ConcurrentHashMap<>();
+    private final Map<String, Value> ownValues = new ConcurrentHashMap<>();
 
     /** See {@link #revisionOf}. */
     private final Map<String, AtomicLong> revisions = new ConcurrentHashMap<>();
 
-    private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
+    private final Map<String, Lazy<?>> featuresByTable = new ConcurrentHashMap<>();
     private final List<TableWatch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     /** Confined to the event loop. */
@@ -74,17 +74,17 @@ public final class Tables {
 
     /** Returns a table, or throws {@link OverlayException} if the name is invalid or reserved. */
     public <T> StateTable<T> table(String name, TopicCodec<T> codec) {
-        if (name.startsWith(RESERVED)) {
-            throw new OverlayException("the table name " + name + " starts with the reserved prefix " + RESERVED
+        if (name.startsWith(RESERVED_PREFIX)) {
+            throw new OverlayException("the table name " + name + " starts with the reserved prefix " + RESERVED_PREFIX
                     + "; choose another name");
         }
-        return reserved(name, codec);
+        return reservedTable(name, codec);
     }
 
     /** As {@link #table}, but accepts a reserved name. */
-    public <T> StateTable<T> reserved(String name, TopicCodec<T> codec) {
+    public <T> StateTable<T> reservedTable(String name, TopicCodec<T> codec) {
         try {
-            return new SharedTable<>(Entry.requireTable(name), codec, this);
+            return new SharedTable<>(Entry.requireValidTableName(name), codec, this);
         } catch (IllegalArgumentException e) {
             throw new OverlayException("invalid table name in group " + group + ": " + e.getMessage(), e);
         }
@@ -95,7 +95,7 @@ public final class Tables {
         return tables.entrySet().stream()
                 .filter(table -> !table.getValue().isEmpty())
                 .map(Map.Entry::getKey)
-                .filter(name -> !name.startsWith(RESERVED))
+                .filter(name -> !name.startsWith(RESERVED_PREFIX))
                 .sorted()
                 .toList();
     }
@@ -107,11 +107,11 @@ public final class Tables {
 
     /** Visits the entries of a table in the order of their owners. The flag tells whether the owner is still a member. */
     public void forEach(String table, BiConsumer<Entry, Boolean> visitor) {
-        of(table).values().forEach(row -> visitor.accept(row.entry(), row.alive()));
+        rowsOf(table).values().forEach(row -> visitor.accept(row.entry(), row.alive()));
     }
 
     CompletionStage<Done> put(String table, @Nullable Value value) {
-        if (value != null && value.bytes().length > valueBytesMax && !table.startsWith(RESERVED)) {
+        if (value != null && value.bytes().length > valueBytesMax && !table.startsWith(RESERVED_PREFIX)) {
             throw new OverlayException("the value for table " + table + " has " + value.bytes().length
                     + " bytes, at most " + valueBytesMax + " are allowed (banyan.state.value-limit)");
         }
@@ -120,11 +120,11 @@ public final class Tables {
                     new OverlayException("this node has left group " + group + "; join it again"));
         }
         // The lock keeps this write in order with those of rejoined().
-        synchronized (own) {
+        synchronized (ownValues) {
             if (value == null) {
-                own.remove(table);
+                ownValues.remove(table);
             } else {
-                own.put(table, value);
+                ownValues.put(table, value);
             }
             return writer.put(table, Optional.ofNullable(value));
         }
@@ -132,19 +132,19 @@ public final class Tables {
 
     @Nullable
     Row get(String table, String member) {
-        return of(table).get(member);
+        return rowsOf(table).get(member);
     }
 
     /** Returns a live view of a table's rows by owner. Callers must not modify it. */
-    NavigableMap<String, Row> of(String table) {
-        return tables.getOrDefault(table, NONE);
+    NavigableMap<String, Row> rowsOf(String table) {
+        return tables.getOrDefault(table, EMPTY_TABLE);
     }
 
     TableWatch watch(String table) {
         TableWatch watch = new TableWatch(table);
         // Registered before the table is read, so that no concurrent change is missed.
         watches.add(watch);
-        of(table).keySet().forEach(watch::changed);
+        rowsOf(table).keySet().forEach(watch::changed);
         if (closed) {
             watch.end();
         }
@@ -157,7 +157,7 @@ public final class Tables {
 
     /** Starts a feature when any member has a value in {@code table}. Call it before the group starts. */
     public void startOnValue(String table, Lazy<?> feature) {
-        features.put(table, feature);
+        featuresByTable.put(table, feature);
     }
 
     // ---- input from the group
@@ -168,7 +168,7 @@ public final class Tables {
             tables.computeIfAbsent(entry.table(), name -> new ConcurrentSkipListMap<>())
                     .put(entry.owner(), new Row(entry, alive));
             notifyWatches(entry);
-            Lazy<?> feature = features.get(entry.table());
+            Lazy<?> feature = featuresByTable.get(entry.table());
             if (feature != null) {
                 feature.start();
             }
@@ -200,8 +200,8 @@ public final class Tables {
     }
 
     /** Warns that the memory limit has excluded an entry of another member. */
-    public void refused(Entry entry) {
-        if (!refusalWarnings.takeDue(System.nanoTime())) {
+    public void warnRefused(Entry entry) {
+        if (!refusalWarnings.shouldLog(System.nanoTime())) {
             return;
         }
         if (entry.table().equals(StateCore.MEMBER_TABLE)) {
@@ -222,8 +222,8 @@ public final class Tables {
     /** Empties the tables and writes this node's values again, after it has rejoined the group. */
     public void rejoined() {
         tables.values().forEach(table -> table.values().forEach(row -> forgotten(row.entry())));
-        synchronized (own) {
-            own.forEach((table, value) -> writer.put(table, Optional.of(value)));
+        synchronized (ownValues) {
+            ownValues.forEach((table, value) -> writer.put(table, Optional.of(value)));
         }
     }
 

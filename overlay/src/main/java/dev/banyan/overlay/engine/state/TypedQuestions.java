@@ -41,11 +41,11 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
-        Value asked = service.checked(questions.encode(question, label()), "query");
-        return service.ask(topic, asked, atMost, members).thenApply(this::read);
+        Value asked = service.requireWithinSizeLimit(questions.encode(question, label()), "query");
+        return service.ask(topic, asked, atMost, members).thenApply(this::toResult);
     }
 
-    private QueryResult<A> read(QueryService.Gathered gathered) {
+    private QueryResult<A> toResult(QueryService.GatheredResponses gathered) {
         SortedMap<String, A> byMember = new TreeMap<>();
         List<String> withoutValue = new ArrayList<>();
         SortedMap<String, String> failures = new TreeMap<>();
@@ -73,30 +73,30 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public AutoCloseable answer(Function<Q, A> function) {
-        return register(service.restrictedByDefault(topic, blocking(function)));
+        return register(service.restrictedByDefault(topic, blockingResponder(function)));
     }
 
     @Override
     public AutoCloseable answer(List<String> from, Function<Q, A> function) {
-        return register(service.restricted(from, blocking(function)));
+        return register(service.restricted(from, blockingResponder(function)));
     }
 
     @Override
     public AutoCloseable answerLater(Function<Q, CompletionStage<A>> function) {
-        return register(service.restrictedByDefault(topic, asynchronous(function)));
+        return register(service.restrictedByDefault(topic, asynchronousResponder(function)));
     }
 
     @Override
     public AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> function) {
-        return register(service.restricted(from, asynchronous(function)));
+        return register(service.restricted(from, asynchronousResponder(function)));
     }
 
-    private QueryService.Responder blocking(Function<Q, A> function) {
+    private QueryService.Responder blockingResponder(Function<Q, A> function) {
         return question -> CompletableFuture.supplyAsync(
-                () -> encode(function.apply(questions.decode(question, label()))), service.threads());
+                () -> encode(function.apply(questions.decode(question, label()))), service.responderExecutor());
     }
 
-    private QueryService.Responder asynchronous(Function<Q, CompletionStage<A>> function) {
+    private QueryService.Responder asynchronousResponder(Function<Q, CompletionStage<A>> function) {
         return question -> function.apply(questions.decode(question, label()))
                 .thenApply(this::encode)
                 .toCompletableFuture();
@@ -108,6 +108,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
     }
 
     private Optional<Value> encode(A answer) {
-        return Optional.of(service.checked(answers.encode(answer, "the response to " + label()), "response"));
+        return Optional.of(
+                service.requireWithinSizeLimit(answers.encode(answer, "the response to " + label()), "response"));
     }
 }

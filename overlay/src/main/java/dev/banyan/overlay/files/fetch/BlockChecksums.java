@@ -14,7 +14,7 @@ public final class BlockChecksums {
     /** The length of every block except the last. */
     public static final int BLOCK_BYTES = 1 << 20;
 
-    private static final int BLOCKS_PER_PART = 8;
+    private static final int BLOCKS_PER_BATCH = 8;
 
     private final byte[] block = new byte[BLOCK_BYTES];
 
@@ -32,15 +32,15 @@ public final class BlockChecksums {
     }
 
     /** Returns the checksums of the next block and of following blocks that are readable without waiting; empty at the end. */
-    Optional<byte[]> next(ContentReader reader) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate(BLOCKS_PER_PART * Integer.BYTES);
+    Optional<byte[]> nextBatch(ContentReader reader) throws IOException {
+        ByteBuffer part = ByteBuffer.allocate(BLOCKS_PER_BATCH * Integer.BYTES);
         do {
             int length = reader.readNBytes(block, 0, block.length);
             if (length == 0) {
                 return Optional.empty();
             }
             part.putInt(of(block, 0, length));
-        } while (part.hasRemaining() && reader.hasReady(BLOCK_BYTES));
+        } while (part.hasRemaining() && reader.canReadWithoutWaiting(BLOCK_BYTES));
         return Optional.of(Arrays.copyOf(part.array(), part.position()));
     }
 }

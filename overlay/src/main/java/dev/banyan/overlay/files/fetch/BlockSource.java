@@ -12,7 +12,7 @@ interface BlockSource extends AutoCloseable {
      * @param copy identifies the file or response from which the block was read
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared as a whole.
-    record Unproven(byte[] digest, Object copy) {}
+    record BlockIdentity(byte[] digest, Object copy) {}
 
     /** The block size that is cheapest to read. May wait for the first data. */
     int blockBytes() throws IOException;
@@ -23,7 +23,7 @@ interface BlockSource extends AutoCloseable {
      * @return the block's identity; null if a strong validator proves that every source has the same bytes
      */
     @Nullable
-    Unproven read(long position, int length, byte[] into, int offset) throws IOException;
+    BlockIdentity read(long position, int length, byte[] into, int offset) throws IOException;
 
     @Override
     void close();

@@ -7,7 +7,7 @@ import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.files.fetch.cache.BundleContent;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.core.BundleJob;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.transfers.TransferWiring;
 import java.io.EOFException;
 import java.io.IOException;
@@ -40,11 +40,11 @@ public final class Bundles {
     /** A received bundle occupies the cache beside its parts, so it may take at most the cache's limit divided by this. */
     private static final int CACHE_DIVISOR = 16;
 
-    private static final int UNREAD_MAX = 1024;
+    private static final int UNREAD_PARTS_MAX = 1024;
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** How long a received bundle is kept for the members to which this node relays it. */
-    private static final Duration RELAY_TIME = Duration.ofSeconds(30);
+    private static final Duration RELAY_RETENTION = Duration.ofSeconds(30);
 
     /** No job starts for this time after a timeout, so that a paused member or a slow link delays a pull only once. */
     private static final Duration BACK_OFF = Duration.ofMinutes(1);
@@ -52,36 +52,36 @@ public final class Bundles {
     private final Fetches fetches;
     private final TransferWiring wiring;
     private final FetchResources resources;
-    private final Map<String, Job> byPart = new ConcurrentHashMap<>();
+    private final Map<String, Job> jobsByPartKey = new ConcurrentHashMap<>();
 
     /** Only the event loop uses it. */
-    private final Map<String, Job> byKey = new HashMap<>();
+    private final Map<String, Job> jobsByBundleKey = new HashMap<>();
 
     /** Where each cached part that no client has read yet came from, oldest first. Guarded by itself. */
-    private final Map<String, From> unread = new BoundedMap<>(UNREAD_MAX);
+    private final Map<String, From> unreadPartSources = new BoundedMap<>(UNREAD_PARTS_MAX);
 
-    private volatile long resumeNanos;
+    private volatile long backOffUntilNanos;
 
     Bundles(Fetches fetches, TransferWiring wiring, FetchResources resources) {
         this.fetches = fetches;
         this.wiring = wiring;
         this.resources = resources;
-        this.resumeNanos = wiring.nowNanos();
+        this.backOffUntilNanos = wiring.nowNanos();
     }
 
     /** Starts a job for the blobs that this node lacks, if that is worthwhile. Accepts up to {@link Bundle#PARTS_MAX} blobs. Reads the disk. */
-    public synchronized void expect(List<Bundle.Part> blobs) {
-        if (resources.store().isEmpty() || wiring.nowNanos() - resumeNanos < 0) {
+    public synchronized void startJobFor(List<Bundle.Part> blobs) {
+        if (resources.store().isEmpty() || wiring.nowNanos() - backOffUntilNanos < 0) {
             return;
         }
         List<Bundle.Part> parts = blobs.stream()
-                .filter(part -> !byPart.containsKey(part.key()) && !holds(part))
+                .filter(part -> !jobsByPartKey.containsKey(part.key()) && !holds(part))
                 .toList();
         long bytes = parts.stream().mapToLong(Bundle.Part::bytes).sum();
-        if (parts.size() >= PARTS_MIN && store().space().accepts(CACHE_DIVISOR * bytes)) {
+        if (parts.size() >= PARTS_MIN && store().space().fitsLimit(CACHE_DIVISOR * bytes)) {
             Job job = new Job(parts);
-            parts.forEach(part -> byPart.put(part.key(), job));
-            if (!wiring.group().later(job::claim)) {
+            parts.forEach(part -> jobsByPartKey.put(part.key(), job));
+            if (!wiring.group().runOnLoop(job::claim)) {
                 job.change(BundleJob::end);
             }
         }
@@ -89,7 +89,7 @@ public final class Bundles {
 
     /** Returns the right to download a blob, if this node holds the lease of its bundle. Blocks until the group has decided. */
     public Optional<PartDownload> beginDownload(String key) throws InterruptedIOException {
-        Job job = byPart.get(key);
+        Job job = jobsByPartKey.get(key);
         if (job == null) {
             return Optional.empty();
         }
@@ -97,7 +97,7 @@ public final class Bundles {
         return job.parts.stream()
                 .filter(part -> part.key().equals(key))
                 .findFirst()
-                .filter(part -> job.applyInput(state -> state.beginDownload(key)))
+                .filter(part -> job.applyInput(state -> state.tryBeginDownload(key)))
                 .map(part -> new PartDownload(job, part));
     }
 
@@ -113,7 +113,7 @@ public final class Bundles {
         }
 
         /** Caches a response if it is shareable and has the blob's length and digest. Blocks. */
-        public void store(Origin.Opened response) {
+        public void store(OriginClient.ContentAndBody response) {
             if (response.content().bytes() != part.bytes()
                     || !response.content().cacheKey().equals(Optional.of(part.key()))) {
                 return;
@@ -128,7 +128,7 @@ public final class Bundles {
                     length += count;
                     job.hasProgressed.set(true);
                 }
-                isStored = add(part, content, From.ORIGIN);
+                isStored = cachePart(part, content, From.ORIGIN);
             } catch (IOException e) {
                 LOG.debug("{} is left to an ordinary download", part.key(), e);
             }
@@ -136,22 +136,22 @@ public final class Bundles {
 
         @Override
         public void close() {
-            job.change(state -> state.settled(part.key(), isStored, wiring.nowNanos()));
+            job.change(state -> state.onPartFinished(part.key(), isStored, wiring.nowNanos()));
         }
     }
 
     /** Blocks while a job is about to store the content. */
-    void await(String key) throws InterruptedIOException {
-        Job job = byPart.get(key);
+    void awaitPart(String key) throws InterruptedIOException {
+        Job job = jobsByPartKey.get(key);
         if (job != null) {
-            job.awaitWhile(state -> state.needed(key));
+            job.awaitWhile(state -> state.onPartNeeded(key));
         }
     }
 
     /** Returns the source to report for a cached blob: the source of its bundle on the first call, and the cache afterwards. */
-    From takeSource(String key) {
-        synchronized (unread) {
-            return Objects.requireNonNullElse(unread.remove(key), From.STORE);
+    From takeReportedSource(String key) {
+        synchronized (unreadPartSources) {
+            return Objects.requireNonNullElse(unreadPartSources.remove(key), From.STORE);
         }
     }
 
@@ -161,42 +161,44 @@ public final class Bundles {
             boolean hasAny =
                     resources.store().isPresent() && bundle.parts().stream().anyMatch(this::holds);
             boolean hasAll = hasAny && BundleContent.isCached(store(), bundle);
-            wiring.tellLater((coordinator, now) -> hasAny
-                    ? coordinator.lookedUp(now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
-                    : coordinator.lacksAllParts(now, key));
+            wiring.tellCoordinatorLater((coordinator, now) -> hasAny
+                    ? coordinator.cacheSearched(
+                            now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
+                    : coordinator.noBundlePartsFound(now, key));
         };
-        if (!resources.downloads().offer(search)) {
-            wiring.tellLater((coordinator, now) -> coordinator.lookedUp(now, key, false));
+        if (!resources.downloadPool().offer(search)) {
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.cacheSearched(now, key, false));
         }
     }
 
     /** Applies the root's decision: download the bundle's parts, serve the cached bundle, or end the job. On the event loop. */
     void granted(CoordinatorEffect.FetchOrigin grant) {
-        Job job = byKey.get(grant.key());
+        Job job = jobsByBundleKey.get(grant.key());
         if (job != null && grant.mayDownloadParts().orElse(false)) {
-            job.change(state -> state.leased(grant.grant(), wiring.nowNanos()));
+            job.change(state -> state.onLeaseGranted(grant.grant(), wiring.nowNanos()));
             return;
         }
         if (job != null) {
             job.change(BundleJob::end);
         }
         if (grant.mayDownloadParts().orElse(true)) {
-            wiring.group().later(() -> fetches.offerCached(grant.key(), grant.grant()));
+            wiring.group().runOnLoop(() -> fetches.offerCached(grant.key(), grant.grant()));
         }
     }
 
     /** If the key is a bundle's, starts unpacking the arriving copy and schedules its eviction. On the event loop. */
-    void arriving(String key, SharedCopy copy) {
-        Optional.ofNullable(byKey.get(key)).ifPresent(job -> job.receive(copy));
-        if (Bundle.isKey(key)) {
+    void transferStarted(String key, SharedCopy copy) {
+        Optional.ofNullable(jobsByBundleKey.get(key)).ifPresent(job -> job.receive(copy));
+        if (Bundle.isBundleKey(key)) {
             Runnable evict = () -> fetches.requests().evict(key);
-            wiring.group().later(RELAY_TIME, () -> resources.downloads().offer(evict));
+            wiring.group()
+                    .runOnLoop(RELAY_RETENTION, () -> resources.downloadPool().offer(evict));
         }
     }
 
     /** Ends all jobs, because this node has left the group. */
     void close() {
-        byPart.values().forEach(job -> job.change(BundleJob::end));
+        jobsByPartKey.values().forEach(job -> job.change(BundleJob::end));
     }
 
     private boolean holds(Bundle.Part part) {
@@ -208,7 +210,7 @@ public final class Bundles {
     }
 
     /** Stores a blob. Returns whether the node has the blob now, or an ordinary transfer is delivering it. */
-    private boolean add(Bundle.Part part, byte[] content, From source) {
+    private boolean cachePart(Bundle.Part part, byte[] content, From source) {
         String key = part.key();
         if (holds(part)) {
             return true;
@@ -226,8 +228,8 @@ public final class Bundles {
                 store().space().release(key);
             }
         }
-        synchronized (unread) {
-            unread.put(key, source);
+        synchronized (unreadPartSources) {
+            unreadPartSources.put(key, source);
         }
         return true;
     }
@@ -251,14 +253,14 @@ public final class Bundles {
             boolean answer = input.test(state);
             if (!wasOver && state.isOver()) {
                 if (state.phase() == BundleJob.Phase.TIMED_OUT) {
-                    resumeNanos = wiring.nowNanos() + BACK_OFF.toNanos();
+                    backOffUntilNanos = wiring.nowNanos() + BACK_OFF.toNanos();
                     LOG.info(
                             "a bundle of {} layers has timed out; fetching layers separately for {} s",
                             parts.size(),
                             BACK_OFF.toSeconds());
                 }
-                parts.forEach(part -> byPart.remove(part.key(), this));
-                wiring.group().later(this::finish);
+                parts.forEach(part -> jobsByPartKey.remove(part.key(), this));
+                wiring.group().runOnLoop(this::finish);
                 notifyAll();
             }
             return answer;
@@ -284,49 +286,49 @@ public final class Bundles {
         }
 
         void claim() {
-            wiring.tell((coordinator, now) -> {
+            wiring.tellCoordinator((coordinator, now) -> {
                 key = new Bundle(coordinator.bundleScope(), parts).key();
                 return List.of();
             });
-            if (key.isEmpty() || byKey.size() >= JOBS_MAX || byKey.putIfAbsent(key, this) != null) {
+            if (key.isEmpty() || jobsByBundleKey.size() >= JOBS_MAX || jobsByBundleKey.putIfAbsent(key, this) != null) {
                 change(BundleJob::end);
                 return;
             }
             // Forget any earlier transfer of this bundle; otherwise it would not start again on this node.
             fetches.withdraw(key);
-            wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
-            wiring.group().later(TICK, this::tick);
+            wiring.tellCoordinator((coordinator, now) -> coordinator.want(now, key, true));
+            wiring.group().runOnLoop(TICK, this::tick);
         }
 
         private void tick() {
             if (hasProgressed.getAndSet(false)) {
-                wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
+                wiring.tellCoordinator((coordinator, now) -> coordinator.downloadProgressed(now, key));
             }
             boolean isOver = applyInput(current -> {
                 current.tick(wiring.nowNanos());
                 return current.isOver();
             });
             if (!isOver) {
-                wiring.group().later(TICK, this::tick);
+                wiring.group().runOnLoop(TICK, this::tick);
             }
         }
 
         synchronized void receive(SharedCopy copy) {
-            if (state.offered(wiring.nowNanos())) {
+            if (state.onBundleAvailable(wiring.nowNanos())) {
                 notifyAll();
-                if (!resources.downloads().offer(() -> unpack(copy))) {
+                if (!resources.downloadPool().offer(() -> unpack(copy))) {
                     change(BundleJob::end);
                 }
             }
         }
 
         private void unpack(SharedCopy copy) {
-            try (InputStream stream = resources.uncounted(key, copy)) {
+            try (InputStream stream = resources.openUncounted(key, copy)) {
                 for (Bundle.Part part : parts) {
                     byte[] content = new byte[part.bytes()];
                     boolean isStored = stream.readNBytes(content, 0, content.length) == content.length
-                            && add(part, content, From.GROUP);
-                    change(current -> current.settled(part.key(), isStored, wiring.nowNanos()));
+                            && cachePart(part, content, From.GROUP);
+                    change(current -> current.onPartFinished(part.key(), isStored, wiring.nowNanos()));
                 }
             } catch (IOException e) {
                 LOG.debug("the rest of a bundle is left to ordinary downloads", e);
@@ -336,12 +338,12 @@ public final class Bundles {
         }
 
         private synchronized void finish() {
-            if (!byKey.remove(key, this)) {
+            if (!jobsByBundleKey.remove(key, this)) {
                 return;
             }
-            wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
-            if (state.grant() > 0) {
-                fetches.offerCached(key, state.grant());
+            wiring.tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
+            if (state.leaseEpoch() > 0) {
+                fetches.offerCached(key, state.leaseEpoch());
             }
             if (!state.isComplete()) {
                 fetches.withdraw(key);

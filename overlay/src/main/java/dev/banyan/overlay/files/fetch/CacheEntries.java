@@ -11,11 +11,11 @@ import java.util.Optional;
 public record CacheEntries(FetchRequests requests) {
     /** Returns whether the content is cached or arriving, or is a blob that the node stores outside the cache. */
     public boolean holds(String key) {
-        return requests.isInUse(key) || requests.store().has(key) || requests.isStoredElsewhere(key);
+        return requests.isInUse(key) || requests.store().has(key) || requests.hasStoredBlob(key);
     }
 
     /** Returns the first bytes of a complete entry; empty if there is none. */
-    public Optional<byte[]> start(String key, int bytesMax) throws IOException {
+    public Optional<byte[]> firstBytes(String key, int bytesMax) throws IOException {
         if (!requests.store().has(key)) {
             return Optional.empty();
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class CacheLookups {
     /** At most one for each client thread, and one for each query of the group that this node has yet to answer. */
-    private final Set<Lookup> open = ConcurrentHashMap.newKeySet();
+    private final Set<Lookup> openLookups = ConcurrentHashMap.newKeySet();
 
     /** One attempt to find content in the cache or else in the group. */
     final class Lookup implements AutoCloseable {
@@ -31,19 +31,19 @@ final class CacheLookups {
 
         @Override
         public void close() {
-            open.remove(this);
+            openLookups.remove(this);
         }
     }
 
     /** Registers a lookup. Call this before reading the cache. */
     Lookup begin(String key) {
         Lookup lookup = new Lookup(key);
-        open.add(lookup);
+        openLookups.add(lookup);
         return lookup;
     }
 
-    void invalidate(String key) {
-        for (Lookup lookup : open) {
+    void markStale(String key) {
+        for (Lookup lookup : openLookups) {
             if (lookup.key.equals(key)) {
                 lookup.stale = true;
             }

@@ -23,25 +23,25 @@ final class CacheQueries {
     private static final int OPEN_MAX = 256;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
 
     /** An operator has cancelled the download, so its clients must not fall back to the origin. */
-    static final class Cancelled extends IOException {
+    static final class CancelledException extends IOException {
         private static final long serialVersionUID = 1;
 
-        Cancelled(String reason) {
+        CancelledException(String reason) {
             super(reason);
         }
     }
 
     private final TransferWiring wiring;
-    private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
+    private final Map<String, CompletableFuture<Optional<SharedCopy>>> openQueries = new HashMap<>();
 
     /** By key, the downloads that open queries will start if this node gets the lease. */
     private final Map<String, UnsizedDownload> downloads = new HashMap<>();
 
     /** The keys of the open queries whose downloads have started. */
-    private final Map<TransferId, String> running = new HashMap<>();
+    private final Map<TransferId, String> keysByRunningDownload = new HashMap<>();
 
     CacheQueries(TransferWiring wiring) {
         this.wiring = wiring;
@@ -53,22 +53,22 @@ final class CacheQueries {
      * @param download runs if this node gets the lease; if null, {@code answer} fails if no member offers the content in time
      */
     void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
-        CompletableFuture<Optional<SharedCopy>> first = open.get(key);
+        CompletableFuture<Optional<SharedCopy>> first = openQueries.get(key);
         if (first != null) {
             forwardResult(first, answer);
             return;
         }
-        if (wiring.group().isOver() || open.size() >= OPEN_MAX) {
+        if (wiring.group().isOver() || openQueries.size() >= OPEN_MAX) {
             answer.completeExceptionally(new OverlayException("cannot query the group for " + key + ": "
-                    + (open.size() >= OPEN_MAX
+                    + (openQueries.size() >= OPEN_MAX
                             ? OPEN_MAX + " queries are pending; try again later"
                             : GroupContext.LEFT)));
             return;
         }
-        open.put(key, answer);
+        openQueries.put(key, answer);
         if (download == null) {
             // If no member has it cached, the root grants this node a lease, which expires unused.
-            wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
+            wiring.group().runOnLoop(TIMEOUT, () -> giveUp(key, answer));
         } else {
             downloads.put(key, download);
             // Queries complete on the event loop.
@@ -77,7 +77,7 @@ final class CacheQueries {
                 download.cancel();
             });
         }
-        wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
+        wiring.tellCoordinator((coordinator, now) -> coordinator.want(now, key, true));
     }
 
     /**
@@ -88,50 +88,51 @@ final class CacheQueries {
      */
     boolean download(String key, Executor threads, Runnable offer) {
         UnsizedDownload download = downloads.remove(key);
-        CompletableFuture<Optional<SharedCopy>> answer = open.get(key);
+        CompletableFuture<Optional<SharedCopy>> answer = openQueries.get(key);
         if (download == null || answer == null) {
             return false;
         }
         TransferId id = wiring.nextId();
-        running.put(id, key);
-        wiring.history().list(id, () -> download.status(id));
+        keysByRunningDownload.put(id, key);
+        wiring.history().addUnannounced(id, () -> download.status(id));
         var unused = answer.whenComplete((content, failure) -> {
-            running.remove(id);
-            wiring.history().unlist(id);
+            keysByRunningDownload.remove(id);
+            wiring.history().removeUnannounced(id);
         });
         try {
             threads.execute(() -> {
                 try {
                     download.run();
                     offer.run();
-                    wiring.group().later(() -> {
-                        open.remove(key, answer);
-                        wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+                    wiring.group().runOnLoop(() -> {
+                        openQueries.remove(key, answer);
+                        wiring.tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
                         answer.complete(Optional.empty());
                     });
                 } catch (IOException | RuntimeException e) {
                     LOG.debug("the download of {} has ended", key, e);
-                    wiring.group().later(() -> giveUp(key, answer));
+                    wiring.group().runOnLoop(() -> giveUp(key, answer));
                 }
             });
             renewLease(key, download, answer);
         } catch (RejectedExecutionException e) {
-            wiring.group().later(() -> giveUp(key, answer));
+            wiring.group().runOnLoop(() -> giveUp(key, answer));
         }
         return true;
     }
 
-    /** Ends a running download at an operator's request. Its clients fail with a {@link Cancelled}; another member that waits takes over. */
+    /** Ends a running download at an operator's request. Its clients fail with a {@link CancelledException}; another member that waits takes over. */
     void cancel(TransferId id, String reason) {
-        Optional.ofNullable(running.get(id))
-                .ifPresent(key -> fail(key, Objects.requireNonNull(open.get(key)), new Cancelled(reason)));
+        Optional.ofNullable(keysByRunningDownload.get(id))
+                .ifPresent(
+                        key -> fail(key, Objects.requireNonNull(openQueries.get(key)), new CancelledException(reason)));
     }
 
     private void renewLease(String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
-        wiring.group().later(HEARTBEAT, () -> {
+        wiring.group().runOnLoop(HEARTBEAT_INTERVAL, () -> {
             if (!answer.isDone()) {
                 if (download.isAlive()) {
-                    wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
+                    wiring.tellCoordinator((coordinator, now) -> coordinator.downloadProgressed(now, key));
                 }
                 renewLease(key, download, answer);
             }
@@ -140,11 +141,11 @@ final class CacheQueries {
 
     /** Fails the open query, if any, because this node cannot store the content that another member offers. */
     void cannotStore(String key) {
-        Optional.ofNullable(open.get(key))
-                .ifPresent(answer -> wiring.group().later(() -> {
+        Optional.ofNullable(openQueries.get(key))
+                .ifPresent(answer -> wiring.group().runOnLoop(() -> {
                     giveUp(key, answer);
                     // Otherwise the next query would not learn of the transfer, and would start a competing download.
-                    wiring.tell((coordinator, now) -> coordinator.release(now, key));
+                    wiring.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
                 }));
     }
 
@@ -164,15 +165,15 @@ final class CacheQueries {
     }
 
     private void fail(String key, CompletableFuture<Optional<SharedCopy>> answer, Exception failure) {
-        if (open.remove(key, answer)) {
-            wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+        if (openQueries.remove(key, answer)) {
+            wiring.tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
             answer.completeExceptionally(failure);
         }
     }
 
     /** Completes the open query, if any, with the copy that a transfer has started to deliver. */
-    void found(String key, SharedCopy content) {
-        CompletableFuture<Optional<SharedCopy>> answer = open.remove(key);
+    void transferStarted(String key, SharedCopy content) {
+        CompletableFuture<Optional<SharedCopy>> answer = openQueries.remove(key);
         if (answer != null) {
             answer.complete(Optional.of(content));
         }
@@ -180,8 +181,8 @@ final class CacheQueries {
 
     /** Fails all open queries, because this node has left the group. */
     void close(String reason) {
-        open.forEach((key, answer) -> answer.completeExceptionally(
+        openQueries.forEach((key, answer) -> answer.completeExceptionally(
                 new OverlayException("cannot query the group for " + key + ": " + reason)));
-        open.clear();
+        openQueries.clear();
     }
 }

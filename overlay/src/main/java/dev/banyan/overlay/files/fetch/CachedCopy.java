@@ -33,7 +33,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
     }
 
     /** Returns a copy whose {@link #from} calls {@code takeSource} once, on first use, so that read-ahead does not consume the value. */
-    CachedCopy attributedTo(Supplier<From> takeSource) {
+    CachedCopy withSource(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }
 
@@ -83,7 +83,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
                     try {
                         open = opener.open();
                     } catch (StoreException e) {
-                        throw gone(e);
+                        throw reportLost(e);
                     }
                     file = open;
                 }
@@ -92,18 +92,19 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
                     throw new ClosedChannelException();
                 }
                 if (open.sizeBytes() != bytes) {
-                    throw gone(new StoreException(StoreException.Kind.SOURCE_CHANGED, "the cached copy was replaced"));
+                    throw reportLost(
+                            new StoreException(StoreException.Kind.SOURCE_CHANGED, "the cached copy was replaced"));
                 }
-                return open.verified();
+                return open.verifiedFile();
             }
 
             @Override
             public void failed(VerifiedFile verified, StoreException failure) throws Failure {
                 CachedFile open = file;
-                if (open == null || !open.evictAfter(failure)) {
+                if (open == null || !open.evictAfterFailure(failure)) {
                     throw new Failure(String.valueOf(failure.getMessage()), Fallback.NONE, failure);
                 }
-                throw gone(failure);
+                throw reportLost(failure);
             }
 
             @Override
@@ -117,7 +118,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         };
     }
 
-    private Failure gone(StoreException cause) {
+    private Failure reportLost(StoreException cause) {
         lost.run();
         return new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
     }

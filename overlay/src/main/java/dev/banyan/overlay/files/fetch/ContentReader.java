@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a {@link FetchResult} block by block, and fails over to another source when one fails. One thread reads; any thread may close it. */
 final class ContentReader extends BlockInputStream {
     private final FetchResult result;
-    private final Retries retries = Retries.ofNode();
+    private final Retries retries = Retries.forNode();
     private volatile BlockSource source;
     private volatile boolean closed;
     private long position;
@@ -40,49 +40,49 @@ final class ContentReader extends BlockInputStream {
         }
         chooseBlockBytes();
         long start = position - position % blockBytes;
-        int size = sizeAt(start);
+        int size = blockLengthAt(start);
         int count = (int) Math.min(length, start + size - position);
         if (count == size) {
-            recovering(() -> readBlock(start, into, offset));
+            runWithFailover(() -> readBlock(start, into, offset));
         } else {
             if (bufferStart != start) {
                 buffer = buffer.length < size ? new byte[size] : buffer;
                 bufferStart = -1;
-                recovering(() -> readBlock(start, buffer, 0));
+                runWithFailover(() -> readBlock(start, buffer, 0));
                 bufferStart = start;
             }
             System.arraycopy(buffer, (int) (position - start), into, offset, count);
         }
-        result.commit();
+        result.freezeVersion();
         result.wiring().served().add(result.from(), count);
         position += count;
         return count;
     }
 
     /** Reads the next block and following blocks that are readable without waiting, up to about {@code bytesMax}. Empty at the end. */
-    Optional<byte[]> readPart(int bytesMax) throws IOException {
+    Optional<byte[]> readBatch(int bytesMax) throws IOException {
         if (position == result.bytes()) {
             return Optional.empty();
         }
         chooseBlockBytes();
         long start = position - position % blockBytes;
-        long end = Math.max(start + sizeAt(start), Math.min(result.available(), start + bytesMax));
+        long end = Math.max(start + blockLengthAt(start), Math.min(result.available(), start + bytesMax));
         byte[] part = new byte[(int) (end - position)];
         int length = readNBytes(part, 0, part.length);
         return Optional.of(length == part.length ? part : Arrays.copyOf(part, length));
     }
 
-    boolean hasReady(int bytes) {
+    boolean canReadWithoutWaiting(int bytes) {
         return result.available() - position >= bytes;
     }
 
     private void chooseBlockBytes() throws IOException {
         if (blockBytes == 0) {
-            recovering(() -> blockBytes = result.delivered().blockBytes(source.blockBytes()));
+            runWithFailover(() -> blockBytes = result.deliveredBlocks().blockBytes(source.blockBytes()));
         }
     }
 
-    private int sizeAt(long start) {
+    private int blockLengthAt(long start) {
         return (int) Math.min(blockBytes, result.bytes() - start);
     }
 
@@ -92,17 +92,17 @@ final class ContentReader extends BlockInputStream {
             // An origin's response cannot be rewound, so compare the earlier blocks before reading this one.
             compareDelivered(index);
         }
-        BlockSource.Unproven block = source.read(start, sizeAt(start), into, offset);
+        BlockSource.BlockIdentity block = source.read(start, blockLengthAt(start), into, offset);
         while (block != null && !block.copy().equals(comparedCopy)) {
             Object copy = block.copy();
-            if (result.delivered().areAllFrom(copy) || !compareDelivered(index)) {
+            if (result.deliveredBlocks().areAllFrom(copy) || !compareDelivered(index)) {
                 comparedCopy = copy;
             } else {
-                block = source.read(start, sizeAt(start), into, offset);
+                block = source.read(start, blockLengthAt(start), into, offset);
             }
         }
         if (block != null) {
-            record(index, block);
+            requireSameAsDelivered(index, block);
         }
     }
 
@@ -117,11 +117,11 @@ final class ContentReader extends BlockInputStream {
         Object copy = null;
         boolean isOneCopy = true;
         for (int index = 0; index < endIndex; index++) {
-            if (result.delivered().has(index)) {
+            if (result.deliveredBlocks().has(index)) {
                 scratch = scratch.length == 0 ? new byte[blockBytes] : scratch;
-                BlockSource.Unproven block = source.read((long) index * blockBytes, blockBytes, scratch, 0);
+                BlockSource.BlockIdentity block = source.read((long) index * blockBytes, blockBytes, scratch, 0);
                 if (block != null) {
-                    record(index, block);
+                    requireSameAsDelivered(index, block);
                     isOneCopy &= copy == null || copy.equals(block.copy());
                     copy = block.copy();
                 }
@@ -131,8 +131,8 @@ final class ContentReader extends BlockInputStream {
         return copy != null;
     }
 
-    private void record(int index, BlockSource.Unproven block) throws OriginException {
-        if (!result.delivered().add(index, block)) {
+    private void requireSameAsDelivered(int index, BlockSource.BlockIdentity block) throws OriginException {
+        if (!result.deliveredBlocks().addIfConsistent(index, block)) {
             throw new OriginException(
                     OriginException.Kind.CHANGED, result.name() + " changed during the download; download it again");
         }
@@ -144,7 +144,7 @@ final class ContentReader extends BlockInputStream {
     }
 
     /** Repeats a step with another source until it succeeds or the retry limits are reached. */
-    private void recovering(Step step) throws IOException {
+    private void runWithFailover(Step step) throws IOException {
         while (true) {
             try {
                 step.run();
@@ -159,7 +159,8 @@ final class ContentReader extends BlockInputStream {
                 source.close();
                 Optional<Duration> wait = closed
                         ? Optional.empty()
-                        : retries.after(e, position, result.wiring().nanoClock().getAsLong());
+                        : retries.delayAfterFailure(
+                                e, position, result.wiring().nanoClock().getAsLong());
                 result.wiring().pause().sleep(wait.orElseThrow(() -> e));
             }
             source = result.source();

@@ -22,7 +22,7 @@ final class DeliveredBlocks {
     }
 
     /** Records a block. Returns false if a different block has been delivered at this index. */
-    synchronized boolean add(int index, BlockSource.Unproven block) {
+    synchronized boolean addIfConsistent(int index, BlockSource.BlockIdentity block) {
         onlyCopy = digests.isEmpty() || block.copy().equals(onlyCopy) ? block.copy() : null;
         while (digests.size() <= index) {
             digests.add(null);

@@ -19,35 +19,35 @@ import org.slf4j.LoggerFactory;
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
-    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
     /** Heartbeats stop this long after the last byte, so that another member can take over. */
     private static final Duration SILENCE_MAX = Duration.ofMillis(500);
 
     private final TransferHeader header;
     private final FetchResources resources;
     private final OriginDownload download;
-    private final LongConsumer alive;
-    private final BiConsumer<DownloadFailure, IOException> failed;
+    private final LongConsumer onHeartbeat;
+    private final BiConsumer<DownloadFailure, IOException> onFailure;
 
     private volatile boolean abandoned;
-    private volatile boolean over;
+    private volatile boolean finished;
 
     /**
      * The callbacks run on any thread, and not after {@link #abandon}.
      *
-     * @param alive receives the download's position at each heartbeat
+     * @param onHeartbeat receives the download's position at each heartbeat
      */
     Download(
             TransferHeader header,
             OriginDownload download,
             FetchResources resources,
-            LongConsumer alive,
-            BiConsumer<DownloadFailure, IOException> failed) {
+            LongConsumer onHeartbeat,
+            BiConsumer<DownloadFailure, IOException> onFailure) {
         this.header = header;
         this.resources = resources;
         this.download = download;
-        this.alive = alive;
-        this.failed = failed;
+        this.onHeartbeat = onHeartbeat;
+        this.onFailure = onFailure;
     }
 
     TransferHeader header() {
@@ -57,7 +57,7 @@ final class Download {
     /** Starts downloading into {@code copy}. Does not block. */
     void begin(DownloadWriter copy) {
         try {
-            resources.downloads().execute(() -> run(copy));
+            resources.downloadPool().execute(() -> run(copy));
             heartbeat();
         } catch (RejectedExecutionException e) {
             fail(copy, DownloadFailure.CACHE, new IOException(e.getMessage(), e));
@@ -71,42 +71,42 @@ final class Download {
     }
 
     private void run(DownloadWriter copy) {
-        DownloadFailure wrong = DownloadFailure.WRONG_AFTER_RESUMING;
+        DownloadFailure mismatchFailure = DownloadFailure.WRONG_AFTER_RESUMING;
         try {
             long offset = copy.resume();
-            wrong = offset == 0 ? DownloadFailure.WRONG_CONTENT : wrong;
+            mismatchFailure = offset == 0 ? DownloadFailure.WRONG_CONTENT : mismatchFailure;
             download.run(offset, copy::append);
         } catch (OriginException e) {
             fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
         } catch (StoreException e) {
-            fail(copy, copy.isWrong() ? wrong : DownloadFailure.CACHE, e);
+            fail(copy, copy.hasDigestMismatch() ? mismatchFailure : DownloadFailure.CACHE, e);
         } catch (IOException e) {
             fail(copy, DownloadFailure.OUTAGE, e);
         } catch (RuntimeException e) {
             LOG.error("the download of {} failed with an internal error", header.fileName(), e);
             fail(copy, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
         } finally {
-            over = true;
+            finished = true;
         }
     }
 
     private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
             // Report the failure first, because failing the copy ends the transfer.
-            failed.accept(failure, cause);
+            onFailure.accept(failure, cause);
             copy.fail(String.valueOf(cause.getMessage()));
         }
     }
 
     private void heartbeat() {
-        if (over || abandoned) {
+        if (finished || abandoned) {
             return;
         }
         if (download.isAlive(SILENCE_MAX)) {
-            alive.accept(download.position());
+            onHeartbeat.accept(download.position());
         }
         // A heartbeat never blocks, so it runs on the timer's thread.
-        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        CompletableFuture.delayedExecutor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(this::heartbeat);
     }
 }

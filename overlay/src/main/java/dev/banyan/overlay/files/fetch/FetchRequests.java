@@ -11,7 +11,7 @@ import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.cache.OutputFiles;
 import dev.banyan.overlay.files.fetch.core.Fallback;
 import dev.banyan.overlay.files.fetch.core.FetchRequest;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.transfers.TransferWiring;
 import dev.banyan.overlay.group.GroupContext;
@@ -42,7 +42,7 @@ public final class FetchRequests {
     }
 
     @FunctionalInterface
-    private interface AfterMiss {
+    private interface MissHandler {
         /** Requests content after a cache miss. Empty if it has entered the cache meanwhile. */
         Optional<SharedCopy> join(CacheLookups.Lookup lookup) throws SharedCopy.Failure;
     }
@@ -88,8 +88,8 @@ public final class FetchRequests {
             return cached(options.digest().get());
         }
         return submit(() -> {
-            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
-            Optional<String> unsized = checked.content().representation().unsizedKey();
+            OriginClient.ContentAndBody checked = resources.origin().check(OriginClient.request(uri, options));
+            Optional<String> unsized = checked.content().representation().unsizedCacheKey();
             if (unsized.isPresent() && output.isPresent() && !options.onlyFromGroup()) {
                 return fetchUnsized(unsized.get(), checked.discardBody());
             }
@@ -100,7 +100,7 @@ public final class FetchRequests {
     /** Like {@link #fetch(URI, FetchOptions)}, but fails without a download if the origin reports another length. */
     public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
         return submit(() -> {
-            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
+            OriginClient.ContentAndBody checked = resources.origin().check(OriginClient.request(uri, options));
             if (!checked.content().representation().length().equals(OptionalLong.of(bytes))) {
                 checked.discardBody();
                 throw new NotSharedException("it does not have the expected " + bytes + " bytes");
@@ -114,31 +114,32 @@ public final class FetchRequests {
      * Content of unknown length is returned once it is complete.
      */
     public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
-        Optional<String> unsized = content.representation().unsizedKey();
+        Optional<String> unsized = content.representation().unsizedCacheKey();
         if (unsized.isPresent()) {
             return submit(() -> fetchUnsized(unsized.get(), content));
         }
-        return submit(
-                () -> result(new Origin.Opened(content, Optional.empty()), FetchOptions.defaults(), Optional.empty()));
+        return submit(() -> result(
+                new OriginClient.ContentAndBody(content, Optional.empty()), FetchOptions.defaults(), Optional.empty()));
     }
 
-    private FetchResult result(Origin.Opened checked, FetchOptions options, Optional<Path> output) throws IOException {
+    private FetchResult result(OriginClient.ContentAndBody checked, FetchOptions options, Optional<Path> output)
+            throws IOException {
         resources.awaitMigration();
         return FetchResult.of(
                 resources.wiring(), checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
     }
 
-    private FetchResult.Sharing sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
-        return new FetchResult.Sharing() {
+    private FetchResult.SharedCopyProvider sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
+        return new FetchResult.SharedCopyProvider() {
             @Override
             public SharedCopy join() throws SharedCopy.Failure {
-                return share(content, options, null);
+                return obtainSharedCopy(content, options, null);
             }
 
             @Override
             public Optional<Segments> segments() throws IOException {
                 int bytes = resources.settings().segmentBytes();
-                if (content.bytes() <= bytes || !store().space().accepts((Segments.WINDOW + 1L) * bytes)) {
+                if (content.bytes() <= bytes || !store().space().fitsLimit((Segments.WINDOW + 1L) * bytes)) {
                     return Optional.empty();
                 }
                 Segments segments = new Segments(
@@ -149,7 +150,7 @@ public final class FetchRequests {
                         () -> output.flatMap(outputs::open));
                 FetchRequest first = new FetchRequest(
                         segments.firstKey(), bytes, content.request().toString(), FetchRequest.Mode.DOWNLOAD);
-                Optional<String> rejected = onLoop(answer -> answer.complete(fetches.bypassReason(first)));
+                Optional<String> rejected = callOnEventLoop(answer -> answer.complete(fetches.bypassReason(first)));
                 if (rejected.isPresent()) {
                     throw new NotSharedException(rejected.get());
                 }
@@ -166,30 +167,31 @@ public final class FetchRequests {
             evict(key);
         }
         try {
-            SharedCopy copy = cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, download, answer)));
+            SharedCopy copy = findCachedOrElse(
+                    key, lookup -> callOnEventLoop(answer -> fetches.queryGroup(lookup, download, answer)));
             if (copy.bytes() == 0) {
                 Runnable expire = () -> {
                     if (UnsizedDownload.hasFailed(store(), key)) {
                         evict(key);
                     }
                 };
-                group.later(() -> group.later(
-                        UnsizedDownload.FAILURE_KEPT,
-                        () -> resources.downloads().offer(expire)));
+                group.runOnLoop(() -> group.runOnLoop(
+                        UnsizedDownload.FAILURE_RETENTION,
+                        () -> resources.downloadPool().offer(expire)));
                 throw new NotSharedException(problem);
             }
             if (copy instanceof IncomingCopy incoming) {
                 incoming.awaitCommit();
             }
-            FetchResult result = FetchResult.ofGroup(resources.wiring(), key, () -> inquire(key));
+            FetchResult result = FetchResult.ofGroup(resources.wiring(), key, () -> findInCacheOrGroup(key));
             if (result.bytes() != copy.bytes()) {
                 // The empty entry of a failed download has replaced the content.
                 throw new NotSharedException(problem);
             }
-            result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
+            result.setFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
             return result;
         } catch (SharedCopy.Failure e) {
-            throw e.getCause() instanceof CacheQueries.Cancelled
+            throw e.getCause() instanceof CacheQueries.CancelledException
                     ? e
                     : new NotSharedException(problem + ": " + e.getMessage());
         }
@@ -197,9 +199,9 @@ public final class FetchRequests {
 
     /** Fetches content from this node's or another member's cache, without contacting its origin. Fails if no member has it. */
     public CompletionStage<FetchedContent> cached(String key) {
-        FetchResult.Sharing sharing = () -> cachedOr(key, lookup -> {
-            Optional<SharedCopy> stored = storedElsewhere(key, false);
-            return stored.isPresent() ? stored : onLoop(answer -> fetches.inquire(lookup, null, answer));
+        FetchResult.SharedCopyProvider sharing = () -> findCachedOrElse(key, lookup -> {
+            Optional<SharedCopy> stored = findStoredBlob(key, false);
+            return stored.isPresent() ? stored : callOnEventLoop(answer -> fetches.queryGroup(lookup, null, answer));
         });
         return submit(() -> FetchResult.ofGroup(resources.wiring(), OriginFetch.requireKey(key), sharing));
     }
@@ -210,7 +212,7 @@ public final class FetchRequests {
             try {
                 openVerified(key).close();
             } catch (StoreException e) {
-                if (inquire(OriginFetch.requireKey(key)) instanceof IncomingCopy copy) {
+                if (findInCacheOrGroup(OriginFetch.requireKey(key)) instanceof IncomingCopy copy) {
                     copy.awaitCommit();
                 }
             }
@@ -231,8 +233,8 @@ public final class FetchRequests {
     }
 
     /** Returns the keys of the cached earlier versions of a download, newest first. Blocks. */
-    public List<String> basesOf(TransferHeader download) {
-        return resources.store().isEmpty() ? List.of() : fetches.basesOf(download);
+    public List<String> earlierVersionsOf(TransferHeader download) {
+        return resources.store().isEmpty() ? List.of() : fetches.earlierVersionsOf(download);
     }
 
     /**
@@ -253,7 +255,7 @@ public final class FetchRequests {
                             throw new OverlayException(String.valueOf(e.getMessage()), e);
                         }
                     },
-                    resources.blocking());
+                    resources.clientPool());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new OverlayException(String.valueOf(e.getMessage()), e));
         }
@@ -271,25 +273,25 @@ public final class FetchRequests {
      *
      * @param preload the preload to start if this node downloads the content; null for an ordinary request
      */
-    SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
+    SharedCopy obtainSharedCopy(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
         String key = content.cacheKey().orElseThrow();
-        adoptFormerEntry(content, key);
-        boolean isAuthorized = resources.isAuthorized(content);
+        migrateEntryWithOldKey(content, key);
+        boolean isAuthorized = resources.isAuthorizedByRegistry(content);
         if (isAuthorized && preload != null) {
-            adoptStoredLayer(content, key);
+            importStoredLayer(content, key);
         }
         HttpUrl url = content.request().url();
-        store().history().requested(url.server(), url.path(), key, content.bytes());
+        store().history().recordRequest(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
         FetchRequest request = new FetchRequest(
                 key,
                 content.bytes(),
                 content.request().toString(),
                 options.onlyFromGroup() ? FetchRequest.Mode.GROUP_ONLY : mode);
-        return cachedOr(key, lookup -> {
+        return findCachedOrElse(key, lookup -> {
             // A preload must leave a copy in the cache.
-            Optional<SharedCopy> stored = preload == null ? storedElsewhere(key, isAuthorized) : Optional.empty();
+            Optional<SharedCopy> stored = preload == null ? findStoredBlob(key, isAuthorized) : Optional.empty();
             if (stored.isPresent()) {
                 return stored;
             }
@@ -300,7 +302,7 @@ public final class FetchRequests {
             if (noRoom.isPresent()) {
                 throw new SharedCopy.Failure(noRoom.get(), Fallback.BYPASS, new NotSharedException(noRoom.get()));
             }
-            return onLoop(answer -> {
+            return callOnEventLoop(answer -> {
                 try {
                     answer.complete(fetches.join(
                             lookup, request, isAuthorized, content, options.limitBitsPerSecond(), preload));
@@ -311,29 +313,29 @@ public final class FetchRequests {
         });
     }
 
-    private Optional<SharedCopy> storedElsewhere(String key, boolean isAuthorized) {
+    private Optional<SharedCopy> findStoredBlob(String key, boolean isAuthorized) {
         return resources
                 .blobs()
                 .find(key, isAuthorized)
                 .flatMap(blob -> CachedCopy.of(blob, () -> fetches.evicted(key)));
     }
 
-    boolean isStoredElsewhere(String key) {
+    boolean hasStoredBlob(String key) {
         return resources.blobs().exists(key);
     }
 
-    private void adoptStoredLayer(OriginContent content, String key) {
+    private void importStoredLayer(OriginContent content, String key) {
         if (isInUse(key)) {
             return;
         }
-        for (Path layer : store().storedElsewhere(key, content.bytes())) {
-            if (store().adopt(key, content.request().name(), layer)) {
+        for (Path layer : store().findOutsideCache(key, content.bytes())) {
+            if (store().importFile(key, content.request().name(), layer)) {
                 return;
             }
         }
     }
 
-    private void adoptFormerEntry(OriginContent content, String key) {
+    private void migrateEntryWithOldKey(OriginContent content, String key) {
         Optional<String> former = content.representation()
                 .formerKey()
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
@@ -343,7 +345,7 @@ public final class FetchRequests {
             // renamed.
             if (store().has(former.get())
                     && !store().has(key)
-                    && store().adopt(key, name, store().path(former.get()))) {
+                    && store().importFile(key, name, store().path(former.get()))) {
                 evict(former.get());
             }
         } else if (former.isPresent() && store().rename(former.get(), key, name)) {
@@ -352,13 +354,13 @@ public final class FetchRequests {
     }
 
     /** Returns the cached copy, or a copy that is arriving from the group. Never contacts the origin. Blocks. */
-    SharedCopy inquire(String key) throws SharedCopy.Failure {
-        return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, null, answer)));
+    SharedCopy findInCacheOrGroup(String key) throws SharedCopy.Failure {
+        return findCachedOrElse(key, lookup -> callOnEventLoop(answer -> fetches.queryGroup(lookup, null, answer)));
     }
 
-    private SharedCopy cachedOr(String key, AfterMiss miss) throws SharedCopy.Failure {
+    private SharedCopy findCachedOrElse(String key, MissHandler miss) throws SharedCopy.Failure {
         try {
-            bundles().await(key);
+            bundles().awaitPart(key);
         } catch (InterruptedIOException e) {
             throw new SharedCopy.Failure(GroupContext.STOPPED, Fallback.NONE, e);
         }
@@ -366,7 +368,7 @@ public final class FetchRequests {
             try (CacheLookups.Lookup lookup = lookups.begin(key)) {
                 Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
                 if (cached.isPresent()) {
-                    return cached.get().attributedTo(() -> bundles().takeSource(key));
+                    return cached.get().withSource(() -> bundles().takeReportedSource(key));
                 }
                 if (attempt > 0) {
                     // The previous attempt reported the content as cached, so its file must have been removed since.
@@ -383,7 +385,7 @@ public final class FetchRequests {
     }
 
     /** Makes later requests for the file use the origin, because its segments did not match its digest. */
-    void reject(Segments segments) {
+    void rejectSegments(Segments segments) {
         fetches.receivedWrongSegments(segments.firstKey());
     }
 
@@ -394,7 +396,7 @@ public final class FetchRequests {
         }
     }
 
-    OptionalInt deliveriesOf(String key) {
+    OptionalInt deliveryCountOf(String key) {
         return wiring.history().deliveriesOf(wiring.self(), key);
     }
 
@@ -412,7 +414,7 @@ public final class FetchRequests {
         return noRoom;
     }
 
-    private <T> T onLoop(Consumer<CompletableFuture<T>> query) throws SharedCopy.Failure {
+    private <T> T callOnEventLoop(Consumer<CompletableFuture<T>> query) throws SharedCopy.Failure {
         try {
             return group.ask(query).join();
         } catch (CompletionException e) {

@@ -7,7 +7,7 @@ import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.files.fetch.cache.CacheMigration;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.cache.StoredBlobs;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.files.fetch.origin.Retries;
@@ -29,17 +29,17 @@ public final class FetchResources implements AutoCloseable {
     private static final int DOWNLOAD_THREADS_MAX = 512;
 
     private final OriginSettings settings;
-    private final FetchPool blocking;
-    private final FetchPool downloads;
+    private final FetchPool clientPool;
+    private final FetchPool downloadPool;
     private final ServedBytes served = new ServedBytes();
     private final Optional<ContentCache> store;
     private final DiskBudget budget;
     private final StoredBlobs blobs;
     private final CompletableFuture<Void> migration;
     private final FetchWiring wiring;
-    private final Lazy<Origin> origin = new Lazy<>(this::createOrigin);
+    private final Lazy<OriginClient> origin = new Lazy<>(this::createOrigin);
     private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
-    private volatile Predicate<HttpUrl> isOfRegistry = url -> false;
+    private volatile Predicate<HttpUrl> isTrustedRegistry = url -> false;
 
     /** @param name the node's name, used in thread names */
     public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
@@ -47,12 +47,12 @@ public final class FetchResources implements AutoCloseable {
         this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
         this.budget = budget;
         this.blobs = new StoredBlobs(budget.index());
-        this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
-        this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
-        this.wiring = new FetchWiring(this::origin, blocking, served, System::nanoTime, Retries::pause);
+        this.clientPool = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
+        this.downloadPool = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
+        this.wiring = new FetchWiring(this::origin, clientPool, served, System::nanoTime, Retries::pause);
         this.migration = store.filter(cache -> cache.directory().toFile().isDirectory())
                 .map(cache -> CompletableFuture.runAsync(
-                        () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloads))
+                        () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloadPool))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -61,28 +61,28 @@ public final class FetchResources implements AutoCloseable {
     }
 
     /** Returns the pool for clients' blocking work: requests to origins, and reads. It rejects a task if all its threads are busy. */
-    public Executor blocking() {
-        return blocking;
+    public Executor clientPool() {
+        return clientPool;
     }
 
     /** Returns the pool for downloads and cache work. It is separate, so that clients cannot starve the downloads that they wait for. */
-    FetchPool downloads() {
-        return downloads;
+    FetchPool downloadPool() {
+        return downloadPool;
     }
 
-    public Origin origin() {
+    public OriginClient origin() {
         return origin.get();
     }
 
-    private Origin createOrigin() {
+    private OriginClient createOrigin() {
         try {
-            return Origin.of(settings.withTls(server -> registryTls.of(server)));
+            return OriginClient.of(settings.withTls(server -> registryTls.of(server)));
         } catch (NoClassDefFoundError e) {
-            throw new OverlayException(missingForDownloads(), e);
+            throw new OverlayException(missingDependencyMessage(), e);
         }
     }
 
-    private static String missingForDownloads() {
+    private static String missingDependencyMessage() {
         return FetchResources.class.getResource("origin/ApacheTransport.class") != null
                         && ModuleLayer.boot().findModule("jdk.net").isEmpty()
                 ? "downloads need the module jdk.net; start Java with --add-modules jdk.net"
@@ -96,20 +96,20 @@ public final class FetchResources implements AutoCloseable {
 
     /** Sets the trusted registries. A client that one of them authorizes for a blob may also read it from {@link StoredBlobs}. */
     public void trustRegistries(Predicate<HttpUrl> urls) {
-        isOfRegistry = urls;
+        isTrustedRegistry = urls;
     }
 
     /** Returns whether the request names a blob by its digest at a trusted registry. Any other server could claim to have any digest. */
-    boolean isAuthorized(OriginContent content) {
+    boolean isAuthorizedByRegistry(OriginContent content) {
         HttpUrl url = content.request().url();
         return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())
-                && isOfRegistry.test(url)
+                && isTrustedRegistry.test(url)
                 && !content.request().headers().containsKey("Host");
     }
 
     /** Adds a source of {@link StoredBlobs}. */
-    public void offer(StorageArea area) {
-        budget.add(area);
+    public void addBlobSource(StorageArea area) {
+        budget.addArea(area);
     }
 
     StoredBlobs blobs() {
@@ -118,7 +118,11 @@ public final class FetchResources implements AutoCloseable {
 
     /** Returns whether the node may authenticate to this server with a certificate. Blocking. */
     public boolean hasClientCertificate(HttpUrl server) {
-        return !settings.tls().of(server).and(registryTls.of(server)).clients().isEmpty()
+        return !settings.tls()
+                        .of(server)
+                        .mergedWith(registryTls.of(server))
+                        .clients()
+                        .isEmpty()
                 || (server.isSecure()
                         && !System.getProperty("javax.net.ssl.keyStore", "").isEmpty());
     }
@@ -141,15 +145,16 @@ public final class FetchResources implements AutoCloseable {
     }
 
     /** Reads a copy for the node itself, so that its bytes do not count as served. */
-    InputStream uncounted(String key, SharedCopy copy) throws IOException {
-        FetchWiring own = new FetchWiring(this::origin, blocking, new ServedBytes(), System::nanoTime, Retries::pause);
+    InputStream openUncounted(String key, SharedCopy copy) throws IOException {
+        FetchWiring own =
+                new FetchWiring(this::origin, clientPool, new ServedBytes(), System::nanoTime, Retries::pause);
         return FetchResult.ofGroup(own, key, () -> copy).stream(0);
     }
 
     @Override
     public void close() {
-        blocking.close();
-        downloads.close();
+        clientPool.close();
+        downloadPool.close();
         // A method reference would load the HTTP client's classes, which fails where that library is missing.
         origin.ifStarted().ifPresent(client -> client.close());
     }

@@ -6,7 +6,7 @@ import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.files.fetch.core.Fallback;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.core.Representation;
@@ -36,16 +36,16 @@ public final class FetchResult implements FetchedContent {
     private static final Logger LOG = LoggerFactory.getLogger(FetchResult.class);
 
     /** The largest element of a stream. Larger elements save per-element overhead, but 1 MiB grew a node's heap by 45 MB. */
-    private static final int PART_BYTES_MAX = 512 * 1024;
-    /** How long the response that {@link Origin#check} opened waits for a reader. */
-    private static final Duration UNREAD_MAX = Duration.ofMinutes(1);
+    private static final int ELEMENT_BYTES_MAX = 512 * 1024;
+    /** How long the response that {@link OriginClient#check} opened waits for a reader. */
+    private static final Duration UNREAD_RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
     /** How often a new shared copy is requested after one has failed. */
     private static final int REJOINS_MAX = 2;
 
     /** Finds the content in the cache, or requests it from the group. Blocking. */
     @FunctionalInterface
-    interface Sharing {
+    interface SharedCopyProvider {
         SharedCopy join() throws SharedCopy.Failure;
 
         /**
@@ -59,19 +59,19 @@ public final class FetchResult implements FetchedContent {
     }
 
     @FunctionalInterface
-    private interface Parts {
+    private interface ElementReader {
         Optional<byte[]> next(ContentReader reader) throws IOException;
     }
 
     private final FetchWiring wiring;
     private final String name;
     private final long bytes;
-    private final Sharing sharing;
+    private final SharedCopyProvider sharing;
     /** Whether the cache key has a validator that the origin confirmed for this request, which proves that all sources are equal. */
     private final boolean hasValidator;
 
-    private final DeliveredBlocks delivered = new DeliveredBlocks();
-    private final AtomicReference<@Nullable InputStream> unread = new AtomicReference<>();
+    private final DeliveredBlocks deliveredBlocks = new DeliveredBlocks();
+    private final AtomicReference<@Nullable InputStream> unreadResponse = new AtomicReference<>();
 
     private volatile @Nullable SharedCopy copy;
     /** If not null, readers use these segments instead of the origin while there is no {@link #copy}. */
@@ -84,7 +84,7 @@ public final class FetchResult implements FetchedContent {
     private volatile Optional<String> bypassReason = Optional.empty();
     private volatile String version;
     /** Whether the client has seen the version or any byte. From then on, no other content may be substituted. */
-    private volatile boolean committed;
+    private volatile boolean isVersionFrozen;
 
     private volatile boolean clientVerifiesDigest;
 
@@ -96,34 +96,35 @@ public final class FetchResult implements FetchedContent {
             long bytes,
             String identity,
             @Nullable OriginContent content,
-            Sharing sharing) {
+            SharedCopyProvider sharing) {
         this.wiring = wiring;
         this.name = name;
         this.bytes = bytes;
         this.version = Sha256.hex(identity);
-        this.hasValidator = content != null && !identity.startsWith(Digests.KEY);
+        this.hasValidator = content != null && !identity.startsWith(Digests.KEY_PREFIX);
         this.content = content;
         this.sharing = sharing;
     }
 
     /**
-     * Creates the result for the content that {@link Origin#check} found. Blocking.
+     * Creates the result for the content that {@link OriginClient#check} found. Blocking.
      *
      * @param mayDownload whether the client allows a download from the origin
      * @throws IOException if the content is unavailable; a {@link NotSharedException} if the client can download it directly
      */
-    static FetchResult of(FetchWiring wiring, Origin.Opened checked, boolean mayDownload, Sharing sharing)
+    static FetchResult of(
+            FetchWiring wiring, OriginClient.ContentAndBody checked, boolean mayDownload, SharedCopyProvider sharing)
             throws IOException {
         OriginContent content = checked.content();
         Representation found = content.representation();
         Optional<String> restriction = found.restriction();
         if (found.length().isEmpty() || (restriction.isPresent() && !mayDownload)) {
-            checked.body().ifPresent(Origin::close);
+            checked.body().ifPresent(OriginClient::close);
             throw new NotSharedException(restriction.orElseThrow());
         }
         if (content.bytes() == 0 && found.digest().isPresent()) {
             // Empty content is never read, so check its digest here.
-            Digests.requireKey(found.digest().get(), Sha256.create());
+            Digests.requireMatchesKey(found.digest().get(), Sha256.create());
         }
         FetchResult result = new FetchResult(
                 wiring,
@@ -134,7 +135,7 @@ public final class FetchResult implements FetchedContent {
                 sharing);
         if (restriction.isPresent()) {
             result.bypass(restriction.get());
-            checked.body().ifPresent(result::hold);
+            checked.body().ifPresent(result::holdForFirstReader);
         } else {
             result.join();
         }
@@ -142,7 +143,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     /** Creates a result that reads only from the cache or the group, never from the origin. Blocking. */
-    static FetchResult ofGroup(FetchWiring wiring, String key, Sharing sharing) throws SharedCopy.Failure {
+    static FetchResult ofGroup(FetchWiring wiring, String key, SharedCopyProvider sharing) throws SharedCopy.Failure {
         SharedCopy copy = sharing.join();
         FetchResult result = new FetchResult(wiring, key, copy.bytes(), key, null, sharing);
         result.copy = copy;
@@ -151,17 +152,18 @@ public final class FetchResult implements FetchedContent {
 
     /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
     public static boolean matches(FetchedContent content, Representation described) {
-        return described.version().map(Sha256::hex).equals(Optional.of(content.version()));
+        return described.contentId().map(Sha256::hex).equals(Optional.of(content.version()));
     }
 
     private static String identityOf(Representation found) {
-        return found.version().orElseGet(() -> UUID.randomUUID().toString());
+        return found.contentId().orElseGet(() -> UUID.randomUUID().toString());
     }
 
-    private void hold(InputStream body) {
-        unread.set(body);
-        CompletableFuture.delayedExecutor(UNREAD_MAX.toMillis(), TimeUnit.MILLISECONDS, this::cleanUp)
-                .execute(() -> Optional.ofNullable(unread.getAndSet(null)).ifPresent(Origin::close));
+    private void holdForFirstReader(InputStream body) {
+        unreadResponse.set(body);
+        CompletableFuture.delayedExecutor(UNREAD_RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, this::runCleanup)
+                .execute(() ->
+                        Optional.ofNullable(unreadResponse.getAndSet(null)).ifPresent(OriginClient::close));
     }
 
     private void join() throws SharedCopy.Failure {
@@ -215,12 +217,12 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    /** Records that the bytes of {@link #download} did not match their digest. Blocking. */
-    void failedDigestCheck() {
+    /** Records that the bytes of {@link #openSegmentsOrOrigin} did not match their digest. Blocking. */
+    void reportDigestMismatch() {
         Optional.ofNullable(segments).ifPresent(Segments::reject);
     }
 
-    void comesFrom(From source) {
+    void setFrom(From source) {
         from = source;
     }
 
@@ -245,7 +247,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     /** The content that the origin offered. Call only while the cache is bypassed. */
-    OriginContent offered() {
+    OriginContent originContent() {
         return Objects.requireNonNull(content);
     }
 
@@ -255,48 +257,48 @@ public final class FetchResult implements FetchedContent {
      * @param offset 0 unless a validator identifies the content, or the client verifies its digest
      * @throws IOException a {@link NotSharedException} if the origin now reports another length
      */
-    InputStream download(long offset) throws IOException {
+    InputStream openSegmentsOrOrigin(long offset) throws IOException {
         Segments shared = segments;
         if (shared != null) {
-            commit();
+            freezeVersion();
             return new SegmentReader(shared, this, offset);
         }
-        InputStream held = unread.getAndSet(null);
+        InputStream held = unreadResponse.getAndSet(null);
         if (held != null && offset == 0) {
-            commit();
+            freezeVersion();
             return held;
         }
-        Optional.ofNullable(held).ifPresent(Origin::close);
-        OriginContent expected = offered();
+        Optional.ofNullable(held).ifPresent(OriginClient::close);
+        OriginContent expected = originContent();
         if (expected.representation().identity().isPresent()) {
             try {
-                return commitTo(expected, wiring.origin().get().open(expected, offset));
+                return freezeVersionAt(expected, wiring.origin().get().open(expected, offset));
             } catch (OriginException e) {
-                if (!e.isChanged() || committed || offset > 0) {
+                if (!e.isContentChanged() || isVersionFrozen || offset > 0) {
                     throw e;
                 }
             }
         }
-        return adopt(wiring.origin().get().get(expected.request()));
+        return acceptUnvalidated(wiring.origin().get().get(expected.request()));
     }
 
     /** Returns {@code body}, or throws if another reader has switched to another version while this response was awaited. */
-    private synchronized InputStream commitTo(OriginContent expected, InputStream body) throws OriginException {
+    private synchronized InputStream freezeVersionAt(OriginContent expected, InputStream body) throws OriginException {
         if (!expected.equals(content)) {
-            Origin.close(body);
+            OriginClient.close(body);
             throw OriginException.changed(expected.request().url());
         }
-        committed = true;
+        isVersionFrozen = true;
         return body;
     }
 
     /** Accepts a response without proof that it equals earlier ones. {@link DeliveredBlocks} compares the bytes. */
-    private synchronized InputStream adopt(Origin.Opened now) throws IOException {
+    private synchronized InputStream acceptUnvalidated(OriginClient.ContentAndBody now) throws IOException {
         InputStream body = now.body().orElseThrow();
-        boolean wasIdentified = offered().representation().identity().isPresent();
-        if (now.content().bytes() != bytes || (committed && wasIdentified)) {
-            Origin.close(body);
-            throw committed
+        boolean wasIdentified = originContent().representation().identity().isPresent();
+        if (now.content().bytes() != bytes || (isVersionFrozen && wasIdentified)) {
+            OriginClient.close(body);
+            throw isVersionFrozen
                     ? OriginException.changed(now.content().request().url())
                     : new NotSharedException("the origin reports different lengths for it");
         }
@@ -304,21 +306,21 @@ public final class FetchResult implements FetchedContent {
             content = now.content();
             version = Sha256.hex(identityOf(now.content().representation()));
         }
-        committed = true;
+        isVersionFrozen = true;
         return body;
     }
 
     /** Forbids switching to another version, because the client is about to receive bytes or the version. */
-    synchronized void commit() {
-        committed = true;
+    synchronized void freezeVersion() {
+        isVersionFrozen = true;
     }
 
     FetchWiring wiring() {
         return wiring;
     }
 
-    DeliveredBlocks delivered() {
-        return delivered;
+    DeliveredBlocks deliveredBlocks() {
+        return deliveredBlocks;
     }
 
     String name() {
@@ -332,7 +334,7 @@ public final class FetchResult implements FetchedContent {
 
     @Override
     public String version() {
-        commit();
+        freezeVersion();
         return version;
     }
 
@@ -367,7 +369,7 @@ public final class FetchResult implements FetchedContent {
 
     @Override
     public Source<ByteString, NotUsed> content(long position) {
-        return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
+        return parts(position, reader -> reader.readBatch(ELEMENT_BYTES_MAX));
     }
 
     /** Returns whether the content is read in segments, in which case the cache does not keep it whole for a repeated request. */
@@ -385,7 +387,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     /** Returns the name of the cache entry that holds or receives the whole content, if there is one. */
-    public Optional<String> cacheEntry() {
+    public Optional<String> cacheEntryName() {
         return Optional.ofNullable(copy == null ? null : content)
                 .flatMap(OriginContent::cacheKey)
                 .map(StoredName::of);
@@ -393,24 +395,24 @@ public final class FetchResult implements FetchedContent {
 
     /** Like {@link #content(long)}, but emits {@link BlockChecksums}. Materialize it once. */
     public Source<ByteString, NotUsed> checksums(long position) {
-        return parts(position, new BlockChecksums()::next);
+        return parts(position, new BlockChecksums()::nextBatch);
     }
 
-    private Source<ByteString, NotUsed> parts(long position, Parts parts) {
+    private Source<ByteString, NotUsed> parts(long position, ElementReader parts) {
         requirePosition(position);
         return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new ContentReader(this, position)),
-                reader -> FetchPool.supplyWhenFree(() -> nextPart(parts, reader), wiring.blocking()),
+                reader -> FetchPool.supplyWhenFree(() -> nextElement(parts, reader), wiring.blocking()),
                 reader -> CompletableFuture.supplyAsync(
                         () -> {
                             reader.close();
                             return Done.getInstance();
                         },
-                        this::cleanUp));
+                        this::runCleanup));
     }
 
     /** Runs the task in the pool or, if the pool rejects it, on this thread, because responses and files must always be closed. */
-    private void cleanUp(Runnable task) {
+    private void runCleanup(Runnable task) {
         try {
             wiring.blocking().execute(task);
         } catch (RejectedExecutionException e) {
@@ -418,7 +420,7 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    private static Optional<ByteString> nextPart(Parts parts, ContentReader reader) {
+    private static Optional<ByteString> nextElement(ElementReader parts, ContentReader reader) {
         try {
             return parts.next(reader).map(ByteString::fromArrayUnsafe);
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.fetch;
 
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param served counts the bytes that clients receive
  */
 public record FetchWiring(
-        Supplier<Origin> origin, Executor blocking, ServedBytes served, LongSupplier nanoClock, Pause pause) {
+        Supplier<OriginClient> origin, Executor blocking, ServedBytes served, LongSupplier nanoClock, Pause pause) {
     @FunctionalInterface
     public interface Pause {
         void sleep(Duration time) throws IOException;

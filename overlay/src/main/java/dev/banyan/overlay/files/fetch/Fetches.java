@@ -70,11 +70,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     private final Preloads preloads;
     private final Bundles bundles;
     private final PatchHandler.Offers patches;
-    private final OutputFiles outputs = new OutputFiles(this::segmentLeftOutput);
+    private final OutputFiles outputs = new OutputFiles(this::outputSegmentDropped);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
-    private final Map<TransferId, SourceContent> serving = new HashMap<>();
+    private final Map<TransferId, SourceContent> announcedContent = new HashMap<>();
 
     public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources, PatchHandler.Offers patches) {
         this.patches = patches;
@@ -111,7 +111,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Makes this node forget the content, complete or not, and leave its transfer. */
     void withdraw(String key) {
-        apply(core.damaged(key));
+        apply(core.onDamaged(key));
     }
 
     // ---- clients
@@ -134,8 +134,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         String key = request.key();
         Optional<FetchCore.Rejection> rejection = group.isOver()
                 ? Optional.of(new FetchCore.Rejection(GroupContext.LEFT, Fallback.NONE))
-                : core.rejection(wiring.nowNanos(), request);
-        if (mustLookAgain(lookup) || (rejection.isPresent() && find(key) == null)) {
+                : core.findRejection(wiring.nowNanos(), request);
+        if (mustLookAgain(lookup) || (rejection.isPresent() && findPending(key) == null)) {
             store().space().release(key);
         }
         if (mustLookAgain(lookup)) {
@@ -149,25 +149,25 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     null);
         }
         PendingFetch pending = Objects.requireNonNullElseGet(
-                find(key), () -> add(key, content.request().name(), request.bytes()));
+                findPending(key), () -> add(key, content.request().name(), request.bytes()));
         if (pending.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
             pending.content = content;
             pending.limit = limit;
         }
         pending.preload = pending.preload == null ? preload : pending.preload;
         if (isAuthorized && !pending.copy.isComplete()) {
-            wiring.tell((coordinator, now) -> coordinator.authorize(now, key));
+            wiring.tellCoordinator((coordinator, now) -> coordinator.authorize(now, key));
         }
         apply(core.request(wiring.nowNanos(), request));
         return Optional.of(pending.copy);
     }
 
     /** Asks the group for content of unknown length. {@code answer} is empty if the content has entered the cache meanwhile. */
-    void inquire(
+    void queryGroup(
             CacheLookups.Lookup lookup,
             @Nullable UnsizedDownload download,
             CompletableFuture<Optional<SharedCopy>> answer) {
-        PendingFetch pending = find(lookup.key());
+        PendingFetch pending = findPending(lookup.key());
         if (mustLookAgain(lookup)) {
             answer.complete(Optional.empty());
         } else if (pending == null) {
@@ -179,42 +179,42 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Whether the content may have entered the cache after a client missed it there. */
     private boolean mustLookAgain(CacheLookups.Lookup lookup) {
-        return core.isCached(lookup.key()) || (lookup.isStale() && find(lookup.key()) == null);
+        return core.isCached(lookup.key()) || (lookup.isStale() && findPending(lookup.key()) == null);
     }
 
     /** Whether a file of the cache is being written or read. Any thread. */
     @Override
     public boolean isInUse(Path file) {
-        PendingFetch pending = pendingByName.get(ContentCache.nameOf(file));
+        PendingFetch pending = pendingByName.get(ContentCache.entryNameOf(file));
         return pending != null && pending.copy.isInUse();
     }
 
     /** Complete content has left the cache. Any thread. */
     @Override
     public void evicted(String key) {
-        later(() -> core.evicted(key));
+        later(() -> core.onEvicted(key));
     }
 
-    /** See {@link FetchCore#receivedWrongSegments}. Any thread. */
+    /** See {@link FetchCore#onWrongSegments}. Any thread. */
     void receivedWrongSegments(String firstKey) {
-        later(() -> core.receivedWrongSegments(wiring.nowNanos(), firstKey));
+        later(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
     }
 
     /** Returns why the request must bypass the group, if it must. */
     Optional<String> bypassReason(FetchRequest request) {
-        return core.rejection(wiring.nowNanos(), request)
+        return core.findRejection(wiring.nowNanos(), request)
                 .filter(rejection -> rejection.fallback() == Fallback.BYPASS)
                 .map(FetchCore.Rejection::reason);
     }
 
     /** Withdraws a segment that can no longer be served from a client's output file, unless the segment is cached. Any thread. */
-    private void segmentLeftOutput(String key) {
-        later(() -> core.isCached(key) ? List.of() : core.evicted(key));
+    private void outputSegmentDropped(String key) {
+        later(() -> core.isCached(key) ? List.of() : core.onEvicted(key));
     }
 
     /** Ends a download of this node at an operator's request. Any thread. */
     public void cancel(TransferId id, String reason) {
-        group.later(() -> downloadIn(id)
+        group.runOnLoop(() -> headerOfDownload(id)
                 .ifPresentOrElse(
                         header -> apply(core.cancel(wiring.nowNanos(), header, reason)),
                         () -> queries.cancel(id, reason)));
@@ -239,7 +239,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             return;
         }
         if (resources.store().isEmpty()) {
-            later(() -> core.lookedUp(key, false));
+            later(() -> core.onCacheLookup(key, false));
             return;
         }
         CacheLookups.Lookup lookup = lookups.begin(key);
@@ -247,10 +247,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
                     || outputs.find(key).isPresent()
                     || resources.blobs().find(key, isAuthorized).isPresent();
-            group.later(() -> lookedUp(lookup, isAuthorized, found));
+            group.runOnLoop(() -> lookedUp(lookup, isAuthorized, found));
         };
-        if (!resources.downloads().offer(search)) {
-            group.later(() -> lookedUp(lookup, isAuthorized, false));
+        if (!resources.downloadPool().offer(search)) {
+            group.runOnLoop(() -> lookedUp(lookup, isAuthorized, false));
         }
     }
 
@@ -259,48 +259,50 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         if (!found && lookup.isStale()) {
             lookUp(lookup.key(), isAuthorized);
         } else {
-            apply(core.lookedUp(lookup.key(), found));
+            apply(core.onCacheLookup(lookup.key(), found));
         }
     }
 
     @Override
-    public void granted(CoordinatorEffect.FetchOrigin grant) {
+    public void onChosenAsSource(CoordinatorEffect.FetchOrigin grant) {
         if (grant.probeBytes() > 0) {
             if (core.mayDownload(grant.key())) {
-                OriginProbe.start(grant, Objects.requireNonNull(require(grant.key()).content), resources, wiring);
+                OriginProbe.start(
+                        grant, Objects.requireNonNull(requirePending(grant.key()).content), resources, wiring);
             }
-        } else if (Bundle.isKey(grant.key())) {
+        } else if (Bundle.isBundleKey(grant.key())) {
             bundles.granted(grant);
         } else {
-            apply(core.granted(grant.key(), grant.grant()));
+            apply(core.onLeaseGranted(grant.key(), grant.grant()));
         }
     }
 
     @Override
     public ContentSink started(TransferHeader header, CompletionStage<Void> closed) {
-        apply(core.started(header, whyNotStored(header).isEmpty()));
-        if (core.role(header) == FetchCore.Role.PASS_ON) {
+        apply(core.onTransferStarted(header, whyNotStored(header).isEmpty()));
+        if (core.roleIn(header) == FetchCore.Role.PASS_ON) {
             if (!header.source().equals(wiring.self())) {
                 queries.cannotStore(FetchCore.keyOf(header));
             }
             return ContentSink.NONE;
         }
         PendingFetch pending =
-                Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header));
-        var unused = closed.thenRun(() -> laterIfTracked(pending.copy, (core, now) -> core.closed(header)));
+                Objects.requireNonNullElseGet(findPending(FetchCore.keyOf(header)), () -> addUnrequested(header));
+        var unused =
+                closed.thenRun(() -> applyLaterIfTracked(pending.copy, (core, now) -> core.onTransferClosed(header)));
         return pending.copy;
     }
 
     @Override
-    public TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer) {
+    public TransferRunner createRunner(TransferRunner.Wiring runner, TransferCore transfer) {
         TransferHeader header = transfer.header();
-        SourceContent cached = serving.remove(header.id());
+        SourceContent cached = announcedContent.remove(header.id());
         if (cached != null) {
             return TransferRunner.send(runner, transfer, cached);
         }
-        FetchCore.Role role = core.role(header);
+        FetchCore.Role role = core.roleIn(header);
         if (role == FetchCore.Role.PASS_ON && header.source().equals(wiring.self())) {
-            return TransferRunner.relay(runner, transfer, "the download was withdrawn before it started");
+            return TransferRunner.relayFromMemory(runner, transfer, "the download was withdrawn before it started");
         }
         if (role == FetchCore.Role.PASS_ON) {
             String reason = whyNotStored(header).orElse("this node does not cache it");
@@ -309,17 +311,18 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     header.fileName(),
                     header.source().name(),
                     reason);
-            return TransferRunner.relay(runner, transfer, reason);
+            return TransferRunner.relayFromMemory(runner, transfer, reason);
         }
-        PendingFetch pending = require(FetchCore.keyOf(header));
+        PendingFetch pending = requirePending(FetchCore.keyOf(header));
         CompletableFuture<Void> closed = wiring.factory().predecessorsClosed(header);
         if (role == FetchCore.Role.DOWNLOAD) {
             Download download = Objects.requireNonNull(pending.download);
             return TransferRunner.fetch(runner, transfer, store().directory(), closed, download::begin);
         }
-        pending.copy.comesFrom(From.GROUP);
+        pending.copy.setFrom(From.GROUP);
         // Without room the transfer starts anyway, and fails if the disk is really full.
-        CompletableFuture<Void> ready = CompletableFuture.allOf(closed, pending.room.exceptionally(failure -> null));
+        CompletableFuture<Void> ready =
+                CompletableFuture.allOf(closed, pending.roomReserved.exceptionally(failure -> null));
         return TransferRunner.receive(runner, transfer, store().directory(), Optional.empty(), ready);
     }
 
@@ -329,35 +332,35 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
         String key = FetchCore.keyOf(header);
         // Requested content has its room already.
-        return (find(key) != null
-                        ? store().space().accepts(header.fileBytes())
-                        : store().space().accepts(key, header.fileBytes()))
+        return (findPending(key) != null
+                        ? store().space().fitsLimit(header.fileBytes())
+                        : store().space().fitsLimit(key, header.fileBytes()))
                 ? Optional.empty()
                 : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit, less pinned content");
     }
 
     @Override
     public void refused(TransferId id, String reason) {
-        SourceContent cached = serving.remove(id);
+        SourceContent cached = announcedContent.remove(id);
         if (cached != null) {
-            wiring.factory().abandon(cached);
+            wiring.factory().closeUnsent(cached);
         }
-        downloadIn(id).ifPresent(header -> apply(core.downloadRefused(header, reason)));
+        headerOfDownload(id).ifPresent(header -> apply(core.onDownloadRefused(header, reason)));
     }
 
     @Override
     public void stateChanged(TransferHeader header, MemberState state) {
         String key = FetchCore.keyOf(header);
-        apply(core.stateChanged(header, state));
+        apply(core.onMemberStateChanged(header, state));
         if (core.isCached(key)) {
             store().space().release(key);
-            require(key).copy.settle();
+            requirePending(key).copy.markWriteFinished();
         }
     }
 
     @Override
     public void ended(TransferHeader header, CoordinatorEffect.End end) {
-        apply(core.ended(wiring.nowNanos(), header, end));
+        apply(core.onTransferEnded(wiring.nowNanos(), header, end));
     }
 
     /** Creates the header of a new transfer from this node. Any thread. */
@@ -365,10 +368,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         // Several segments are transferred at once, so even larger chunks keep the links busy.
         int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
         return wiring.downloadHeader(
-                name, bytes, Bundle.isKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
+                name, bytes, Bundle.isBundleKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
     }
 
-    List<String> basesOf(TransferHeader header) {
+    List<String> earlierVersionsOf(TransferHeader header) {
         DownloadHistory history = store().history();
         for (PendingFetch pending : pendingByName.values()) {
             // A client reads a manifest, and requests its layers, while the manifest is still being synced.
@@ -380,20 +383,20 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 }
             }
         }
-        return history.basesOf(FetchCore.keyOf(header), header.fileBytes());
+        return history.earlierVersionsOf(FetchCore.keyOf(header), header.fileBytes());
     }
 
     /** Offers patches against earlier versions on a download thread, then runs {@code announce} on any thread. Does not block. */
-    void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
+    void offerPatchesThen(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
         Runnable offer = () -> {
             try {
-                patches.sharing(header, basesOf(header), limitBitsPerSecond);
+                patches.offerForDownload(header, earlierVersionsOf(header), limitBitsPerSecond);
             } finally {
                 announce.run();
             }
         };
-        boolean isPatchable = header.isWorthReusing() && !Bundle.isKey(FetchCore.keyOf(header));
-        if (!isPatchable || !resources.downloads().offer(offer)) {
+        boolean isPatchable = header.isWorthReusing() && !Bundle.isBundleKey(FetchCore.keyOf(header));
+        if (!isPatchable || !resources.downloadPool().offer(offer)) {
             announce.run();
         }
     }
@@ -404,10 +407,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         String key = FetchCore.keyOf(header);
         PendingFetch pending = add(key, header.fileName(), header.fileBytes());
         try {
-            pending.room = CompletableFuture.runAsync(
+            pending.roomReserved = CompletableFuture.runAsync(
                     () -> requests.reserve(key, pending.name, header.fileBytes())
                             .ifPresent(reason -> LOG.warn("receiving {} although {}", pending.name, reason)),
-                    resources.downloads());
+                    resources.downloadPool());
         } catch (RejectedExecutionException e) {
             LOG.warn("receiving {} without reserving room in the cache: {}", pending.name, e.getMessage());
         }
@@ -415,22 +418,22 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private PendingFetch add(String key, String name, long bytes) {
-        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, this::laterIfTracked));
+        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, this::applyLaterIfTracked));
         pendingByName.put(StoredName.of(key), pending);
-        queries.found(key, pending.copy);
-        bundles.arriving(key, pending.copy);
+        queries.transferStarted(key, pending.copy);
+        bundles.transferStarted(key, pending.copy);
         return pending;
     }
 
-    private @Nullable PendingFetch find(String key) {
+    private @Nullable PendingFetch findPending(String key) {
         return pendingByName.get(StoredName.of(key));
     }
 
-    private PendingFetch require(String key) {
-        return Objects.requireNonNull(find(key), "the core tracks only content that was added");
+    private PendingFetch requirePending(String key) {
+        return Objects.requireNonNull(findPending(key), "the core tracks only content that was added");
     }
 
-    private Optional<TransferHeader> downloadIn(TransferId id) {
+    private Optional<TransferHeader> headerOfDownload(TransferId id) {
         return pendingByName.values().stream()
                 .flatMap(pending -> Optional.ofNullable(pending.download).stream())
                 .map(Download::header)
@@ -439,7 +442,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private void downloadFailed(TransferHeader header, DownloadFailure failure, IOException cause) {
-        apply(core.downloadFailed(wiring.nowNanos(), header, failure, String.valueOf(cause.getMessage())), cause);
+        apply(core.onDownloadFailed(wiring.nowNanos(), header, failure, String.valueOf(cause.getMessage())), cause);
     }
 
     private ContentCache store() {
@@ -453,13 +456,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private void later(Supplier<List<FetchEffect>> input) {
-        group.later(() -> apply(input.get()));
+        group.runOnLoop(() -> apply(input.get()));
     }
 
     /** Applies the input on the event loop, unless the core has forgotten the copy, whose key may belong to a new request by then. */
-    private void laterIfTracked(IncomingCopy copy, IncomingCopy.Input input) {
+    private void applyLaterIfTracked(IncomingCopy copy, IncomingCopy.CoreInput input) {
         later(() -> {
-            PendingFetch pending = find(copy.key());
+            PendingFetch pending = findPending(copy.key());
             return pending != null && pending.copy.equals(copy) ? input.on(core, wiring.nowNanos()) : List.of();
         });
     }
@@ -472,7 +475,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
         EffectRunner runner = new EffectRunner(cause);
         effects.forEach(effect -> effect.accept(runner));
-        runner.calls.forEach(wiring::tell);
+        runner.calls.forEach(wiring::tellCoordinator);
     }
 
     private final class EffectRunner implements FetchEffect.Visitor {
@@ -490,7 +493,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
         @Override
         public void startDownload(FetchEffect.StartDownload effect) {
-            PendingFetch pending = require(effect.key());
+            PendingFetch pending = requirePending(effect.key());
             OriginContent content = Objects.requireNonNull(pending.content);
             PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
             TransferHeader header = header(
@@ -498,22 +501,22 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     content.bytes(),
                     preload == null ? RecipientSet.ALL : preload.recipients(),
                     new OriginFetch(effect.key(), effect.grant(), preload != null));
-            pending.copy.comesFrom(From.ORIGIN);
+            pending.copy.setFrom(From.ORIGIN);
             pending.download = new Download(
                     header,
                     new OriginDownload(resources.wiring(), content, pending.copy.retries()),
                     resources,
-                    offset -> later(() -> core.downloadAlive(header, offset)),
-                    (failure, why) -> group.later(() -> downloadFailed(header, failure, why)));
-            afterOffer(
+                    offset -> later(() -> core.onDownloadHeartbeat(header, offset)),
+                    (failure, why) -> group.runOnLoop(() -> downloadFailed(header, failure, why)));
+            offerPatchesThen(
                     header,
                     preload == null ? pending.limit : preload.limit(),
-                    () -> group.later(() -> {
-                        if (core.isDownload(header) && preload != null) {
+                    () -> group.runOnLoop(() -> {
+                        if (core.isOwnDownload(header) && preload != null) {
                             pending.preload = null;
                             preloads.send(null, header, preload);
-                        } else if (core.isDownload(header)) {
-                            wiring.tell((coordinator, now) ->
+                        } else if (core.isOwnDownload(header)) {
+                            wiring.tellCoordinator((coordinator, now) ->
                                     coordinator.send(now, header, pending.limit, Optional.empty()));
                         } else {
                             patches.withdraw(header.id());
@@ -523,7 +526,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
         @Override
         public void stopDownload(FetchEffect.StopDownload effect) {
-            PendingFetch pending = require(effect.key());
+            PendingFetch pending = requirePending(effect.key());
             Objects.requireNonNull(pending.download).abandon();
             pending.download = null;
         }
@@ -531,41 +534,41 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
             Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
-            if (!queries.download(effect.key(), resources.downloads(), offer)) {
-                resources.downloads().offer(offer);
+            if (!queries.download(effect.key(), resources.downloadPool(), offer)) {
+                resources.downloadPool().offer(offer);
             }
         }
 
         @Override
         public void fail(FetchEffect.Fail effect) {
-            PendingFetch pending = require(effect.key());
+            PendingFetch pending = requirePending(effect.key());
             pending.copy.fail(failure(pending.name, effect.reason(), effect.fallback(), cause));
         }
 
         @Override
         public void forget(FetchEffect.Forget effect) {
-            PendingFetch pending = require(effect.key());
+            PendingFetch pending = requirePending(effect.key());
             pendingByName.remove(StoredName.of(effect.key()));
             if (pending.copy.isComplete()) {
-                pending.copy.settle();
-                lookups.invalidate(effect.key());
+                pending.copy.markWriteFinished();
+                lookups.markStale(effect.key());
             }
-            if (!pending.room.isDone()) {
-                var unused =
-                        pending.room.whenComplete((done, failure) -> group.later(() -> releaseIfUnused(effect.key())));
+            if (!pending.roomReserved.isDone()) {
+                var unused = pending.roomReserved.whenComplete(
+                        (done, failure) -> group.runOnLoop(() -> releaseIfUnused(effect.key())));
             }
             releaseIfUnused(effect.key());
         }
 
         private void releaseIfUnused(String key) {
-            if (find(key) == null) {
+            if (findPending(key) == null) {
                 store().space().release(key);
             }
         }
 
         @Override
         public void wake(FetchEffect.Wake effect) {
-            group.later(Duration.ofNanos(effect.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
+            group.runOnLoop(Duration.ofNanos(effect.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
         }
     }
 
@@ -577,15 +580,15 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             file = open(store, key);
         } catch (StoreException e) {
             LOG.debug("{} is no longer cached", key, e);
-            wiring.tellLater((coordinator, now) -> coordinator.declined(now, key, effect.grant()));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.declineLease(now, key, effect.grant()));
             return;
         }
         TransferHeader header = header(
-                Bundle.isKey(key) ? "image layers" : "cached content",
+                Bundle.isBundleKey(key) ? "image layers" : "cached content",
                 file.sizeBytes(),
                 RecipientSet.ALL,
                 new OriginFetch(key, effect.grant()));
-        afterOffer(header, 0, () -> announce(key, header, file));
+        offerPatchesThen(header, 0, () -> announce(key, header, file));
     }
 
     private SourceContent open(ContentCache store, String key) throws StoreException {
@@ -603,13 +606,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private void announce(String key, TransferHeader header, SourceContent file) {
-        boolean accepted = group.later(() -> {
-            serving.put(header.id(), file);
-            wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
-            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
+        boolean accepted = group.runOnLoop(() -> {
+            announcedContent.put(header.id(), file);
+            wiring.tellCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+            wiring.tellCoordinator((coordinator, now) -> coordinator.downloadCompleted(now, key));
         });
         if (!accepted) {
-            wiring.factory().abandon(file);
+            wiring.factory().closeUnsent(file);
         }
     }
 }

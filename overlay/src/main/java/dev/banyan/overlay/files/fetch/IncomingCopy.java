@@ -24,30 +24,30 @@ import org.jspecify.annotations.Nullable;
 final class IncomingCopy implements ContentSink, SharedCopy {
 
     /** An event of this copy, which {@link Fetches} applies to the {@link FetchCore} on the group's event loop. */
-    interface Input {
+    interface CoreInput {
         List<FetchEffect> on(FetchCore core, long nowNanos);
     }
 
     private final ContentCache store;
     private final String key;
     private final long bytes;
-    private final BiConsumer<IncomingCopy, Input> owner;
+    private final BiConsumer<IncomingCopy, CoreInput> submitInput;
     /** One retry budget for all of this node's downloads of the content, even if another member held the lease in between. */
-    private final Retries retries = Retries.ofNode();
+    private final Retries retries = Retries.forNode();
 
     private volatile From from = From.UNDECIDED;
     private @Nullable VerifiedFile file;
     private long readableBytes;
     private boolean complete;
-    private boolean settled;
+    private boolean isWriteFinished;
     private @Nullable Failure failure;
     private int readers;
 
-    IncomingCopy(ContentCache store, String key, long bytes, BiConsumer<IncomingCopy, Input> owner) {
+    IncomingCopy(ContentCache store, String key, long bytes, BiConsumer<IncomingCopy, CoreInput> submitInput) {
         this.store = store;
         this.key = key;
         this.bytes = bytes;
-        this.owner = owner;
+        this.submitInput = submitInput;
     }
 
     String key() {
@@ -58,15 +58,15 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         return retries;
     }
 
-    void comesFrom(From source) {
+    void setFrom(From source) {
         from = source;
     }
 
     /** A new transfer may have fewer readable bytes than the previous one had. Readers that are further ahead then wait. */
     @Override
-    public synchronized void readable(VerifiedFile source, long count) {
+    public synchronized void onReadable(VerifiedFile source, long count) {
         if (count > 0) {
-            retries.advanced(count, System.nanoTime());
+            retries.recordProgress(count, System.nanoTime());
         }
         if (!complete) {
             readableBytes = source.equals(file) ? Math.max(readableBytes, count) : count;
@@ -76,20 +76,20 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     }
 
     @Override
-    public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
-        String identity = key.startsWith(CacheKeys.UNSIZED) && bytes > 0
+    public void onComplete(VerifiedFile source, boolean digestChecked) throws StoreException {
+        String identity = key.startsWith(CacheKeys.UNSIZED_PREFIX) && bytes > 0
                 ? key.substring(key.indexOf(' ') + 1)
                 : CacheKeys.withoutImage(key);
-        if (!digestChecked && identity.startsWith(Digests.KEY)) {
+        if (!digestChecked && identity.startsWith(Digests.KEY_PREFIX)) {
             requireDigest(source, identity);
         }
-        store.seal(key, source);
+        store.storeDigests(key, source);
         synchronized (this) {
             file = source;
             complete = true;
             notifyAll();
         }
-        owner.accept(this, (core, now) -> core.completed(key));
+        submitInput.accept(this, (core, now) -> core.onContentVerified(key));
     }
 
     /** Verifies the whole content against its digest. Chunk digests prove only that it equals the sender's copy, which may be damaged. */
@@ -97,17 +97,17 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         MessageDigest whole = Sha256.create();
         source.forEachChunk(whole::update);
         try {
-            Digests.requireKey(digest, whole);
+            Digests.requireMatchesKey(digest, whole);
         } catch (StoreException e) {
             String reason = "another member sent a damaged copy: " + e.getMessage();
-            owner.accept(this, (core, now) -> core.receivedWrongContent(now, key, reason));
+            submitInput.accept(this, (core, now) -> core.onWrongContent(now, key, reason));
             throw e;
         }
     }
 
     /** Records that the file has been renamed into the cache (committed), or never will be. */
-    synchronized void settle() {
-        settled = true;
+    synchronized void markWriteFinished() {
+        isWriteFinished = true;
         notifyAll();
     }
 
@@ -123,7 +123,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     /** Whether the content is still being written or read. */
     synchronized boolean isInUse() {
-        return readers > 0 || (!settled && failure == null);
+        return readers > 0 || (!isWriteFinished && failure == null);
     }
 
     /** Waits until the content has been renamed into the cache. Its file is synced first, which takes long on a slow disk. */
@@ -136,7 +136,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         }
         Failure cause;
         synchronized (this) {
-            while (!settled && failure == null) {
+            while (!isWriteFinished && failure == null) {
                 awaitChange();
             }
             cause = failure;
@@ -148,7 +148,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     }
 
     private void reportDamage() {
-        owner.accept(this, (core, now) -> core.damaged(key));
+        submitInput.accept(this, (core, now) -> core.onDamaged(key));
     }
 
     /** Call with this object's lock. */
@@ -199,7 +199,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         public VerifiedFile await(long end) throws IOException {
             Cursor committed = cached;
             if (committed == null) {
-                VerifiedFile growing = awaitGrowing(end);
+                VerifiedFile growing = awaitTransferFile(end);
                 if (growing != null) {
                     return growing;
                 }
@@ -214,7 +214,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         }
 
         /** Waits until the transfer's file has the bytes before {@code end}. Returns null if the committed file must be read instead. */
-        private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
+        private @Nullable VerifiedFile awaitTransferFile(long end) throws IOException {
             synchronized (IncomingCopy.this) {
                 while (!closed) {
                     boolean isReadable = file != null && !file.equals(unreadable);

@@ -3,7 +3,7 @@ package dev.banyan.overlay.files.fetch;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.core.Representation;
 import io.netty.buffer.Unpooled;
@@ -22,14 +22,14 @@ final class OriginBlocks implements BlockSource {
     private static final int BLOCK_BYTES_MIN = 64 * 1024;
     private static final int BLOCK_BYTES_MAX = 1024 * 1024;
     /** Larger content gets larger blocks, so that {@link DeliveredBlocks} holds few digests. */
-    private static final int BLOCKS = 16_384;
+    private static final int TARGET_BLOCK_COUNT = 16_384;
 
     private final FetchResult result;
-    private final MessageDigest whole = Sha256.create();
+    private final MessageDigest contentDigest = Sha256.create();
     private volatile @Nullable InputStream body;
     private volatile boolean closed;
     /** The offset of the next byte of {@link #body}. */
-    private long cursor;
+    private long bodyPosition;
 
     private boolean verifiesDigest;
 
@@ -39,11 +39,12 @@ final class OriginBlocks implements BlockSource {
 
     @Override
     public int blockBytes() {
-        return (int) Math.max(BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, Long.highestOneBit(result.bytes() / BLOCKS)));
+        return (int) Math.max(
+                BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, Long.highestOneBit(result.bytes() / TARGET_BLOCK_COUNT)));
     }
 
     private Representation offered() {
-        return result.offered().representation();
+        return result.originContent().representation();
     }
 
     private boolean hasValidator() {
@@ -51,33 +52,35 @@ final class OriginBlocks implements BlockSource {
     }
 
     @Override
-    public @Nullable Unproven read(long position, int length, byte[] into, int offset) throws IOException {
+    public @Nullable BlockIdentity read(long position, int length, byte[] into, int offset) throws IOException {
         InputStream in = body;
-        if (in == null || position < cursor) {
+        if (in == null || position < bodyPosition) {
             boolean isVerifiedLater = offered().digest().isPresent() && result.clientVerifiesDigest();
             in = open(hasValidator() || isVerifiedLater ? position : 0);
         }
-        while (cursor < position) {
-            fill(in, into, offset, (int) Math.min(length, position - cursor));
+        while (bodyPosition < position) {
+            readFully(in, into, offset, (int) Math.min(length, position - bodyPosition));
         }
-        fill(in, into, offset, length);
-        if (cursor == result.bytes() && verifiesDigest) {
+        readFully(in, into, offset, length);
+        if (bodyPosition == result.bytes() && verifiesDigest) {
             try {
-                Digests.requireKey(offered().digest().orElseThrow(), whole);
+                Digests.requireMatchesKey(offered().digest().orElseThrow(), contentDigest);
             } catch (StoreException e) {
-                result.failedDigestCheck();
+                result.reportDigestMismatch();
                 throw e;
             }
         }
-        return hasValidator() ? null : new Unproven(Digests.ofChunk(Unpooled.wrappedBuffer(into, offset, length)), in);
+        return hasValidator()
+                ? null
+                : new BlockIdentity(Digests.ofChunk(Unpooled.wrappedBuffer(into, offset, length)), in);
     }
 
     private InputStream open(long offset) throws IOException {
         closeBody();
-        InputStream in = result.download(offset);
+        InputStream in = result.openSegmentsOrOrigin(offset);
         body = in;
-        cursor = offset;
-        whole.reset();
+        bodyPosition = offset;
+        contentDigest.reset();
         verifiesDigest = offset == 0 && offered().digest().isPresent();
         if (closed) {
             closeBody();
@@ -86,24 +89,24 @@ final class OriginBlocks implements BlockSource {
         return in;
     }
 
-    private void fill(InputStream in, byte[] into, int offset, int length) throws IOException {
+    private void readFully(InputStream in, byte[] into, int offset, int length) throws IOException {
         int count = in.readNBytes(into, offset, length);
         if (count < length) {
             throw OriginException.disconnected(
-                    result.offered().request().url(),
+                    result.originContent().request().url(),
                     new EOFException(
-                            "the response ended after " + (cursor + count) + " of " + result.bytes() + " bytes"));
+                            "the response ended after " + (bodyPosition + count) + " of " + result.bytes() + " bytes"));
         }
         if (verifiesDigest) {
-            whole.update(into, offset, length);
+            contentDigest.update(into, offset, length);
         }
-        cursor += length;
+        bodyPosition += length;
     }
 
     private void closeBody() {
         InputStream in = body;
         if (in != null) {
-            Origin.close(in);
+            OriginClient.close(in);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.fetch;
 
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.Retries;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class OriginDownload {
     private static final Logger LOG = LoggerFactory.getLogger(OriginDownload.class);
 
-    private static final int PART_BYTES = 256 * 1024;
+    private static final int BUFFER_BYTES = 256 * 1024;
 
     /** A failure after this many bytes is taken as sporadic, and does not end the use of parallel ranges. */
     private static final long SPORADIC_AFTER_BYTES = 1L << 30;
@@ -34,7 +34,7 @@ public final class OriginDownload {
     private final FetchWiring wiring;
     private final OriginContent content;
     private final Retries retries;
-    private boolean triesRanges = true;
+    private boolean usesParallelRanges = true;
 
     private volatile long position;
     private volatile boolean cancelled;
@@ -61,10 +61,10 @@ public final class OriginDownload {
         }
         while (position < content.bytes()) {
             try {
-                copy(sink);
+                downloadRest(sink);
             } catch (OriginException e) {
-                Optional<Duration> wait =
-                        retries.after(e, position, wiring.nanoClock().getAsLong());
+                Optional<Duration> wait = retries.delayAfterFailure(
+                        e, position, wiring.nanoClock().getAsLong());
                 if (cancelled || wait.isEmpty()) {
                     throw e;
                 }
@@ -75,11 +75,11 @@ public final class OriginDownload {
         }
     }
 
-    private void copy(Sink sink) throws IOException {
-        requireRunning();
-        Origin origin = wiring.origin().get();
+    private void downloadRest(Sink sink) throws IOException {
+        requireNotCancelled();
+        OriginClient origin = wiring.origin().get();
         Optional<InputStream> ranges =
-                triesRanges ? origin.openParallel(content, position, wiring.blocking()) : Optional.empty();
+                usesParallelRanges ? origin.openParallel(content, position, wiring.blocking()) : Optional.empty();
         if (ranges.isPresent()) {
             copyRanges(ranges.get(), sink);
         } else {
@@ -93,12 +93,15 @@ public final class OriginDownload {
         try {
             drain(ranges, sink, true);
         } catch (OriginException e) {
-            triesRanges = position - start >= SPORADIC_AFTER_BYTES;
+            usesParallelRanges = position - start >= SPORADIC_AFTER_BYTES;
             if (e.isWorthRetrying() && e.retryAfter().isPresent()) {
                 throw e;
             }
             LOG.info(
-                    "{}; continuing from byte {}{}", e.getMessage(), position, triesRanges ? "" : " on one connection");
+                    "{}; continuing from byte {}{}",
+                    e.getMessage(),
+                    position,
+                    usesParallelRanges ? "" : " on one connection");
             if (position > start) {
                 expectsSilence = false;
                 wiring.pause().sleep(FALLBACK_PAUSE);
@@ -109,10 +112,10 @@ public final class OriginDownload {
     /** @param expectsPauses whether silence is normal, as it is before each range */
     private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
         try (body) {
-            byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
+            byte[] part = new byte[(int) Math.min(BUFFER_BYTES, content.bytes())];
             while (position < content.bytes()) {
                 int length = body.read(part, 0, (int) Math.min(part.length, content.bytes() - position));
-                requireRunning();
+                requireNotCancelled();
                 if (length < 0) {
                     throw OriginException.disconnected(
                             content.request().url(),
@@ -129,7 +132,7 @@ public final class OriginDownload {
         }
     }
 
-    private void requireRunning() throws ClosedChannelException {
+    private void requireNotCancelled() throws ClosedChannelException {
         if (cancelled) {
             throw new ClosedChannelException();
         }

@@ -14,7 +14,7 @@ final class OriginProbe {
     private static final Logger LOG = LoggerFactory.getLogger(OriginProbe.class);
 
     private static final Duration DURATION = Duration.ofSeconds(1);
-    private static final int PART_BYTES = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     private OriginProbe() {}
 
@@ -29,11 +29,12 @@ final class OriginProbe {
             return;
         }
         String name = content.request().name();
-        resources.downloads().offer(() -> {
+        resources.downloadPool().offer(() -> {
             try (InputStream body = resources.origin().open(content, 0)) {
-                if (delivers(body, offer.probeBytes(), wiring)) {
+                if (deliversInTime(body, offer.probeBytes(), wiring)) {
                     LOG.info("taking over the download of {} from a slower member", name);
-                    wiring.tellLater((coordinator, now) -> coordinator.takeOver(now, offer.key(), offer.grant()));
+                    wiring.tellCoordinatorLater(
+                            (coordinator, now) -> coordinator.acceptLeaseOffer(now, offer.key(), offer.grant()));
                 }
             } catch (IOException e) {
                 LOG.debug("not taking over the download of {}", name, e);
@@ -42,9 +43,9 @@ final class OriginProbe {
     }
 
     /** Whether that many bytes arrive within {@link #DURATION}. The wait for the response headers is a one-time cost, and is excluded. */
-    private static boolean delivers(InputStream body, long bytes, TransferWiring wiring) throws IOException {
+    private static boolean deliversInTime(InputStream body, long bytes, TransferWiring wiring) throws IOException {
         long deadlineNanos = wiring.nowNanos() + DURATION.toNanos();
-        byte[] part = new byte[PART_BYTES];
+        byte[] part = new byte[BUFFER_BYTES];
         for (long remaining = bytes; remaining > 0; ) {
             int count = body.read(part);
             if (count < 0 || wiring.nowNanos() - deadlineNanos > 0) {

@@ -20,7 +20,7 @@ final class PendingFetch {
     @Nullable
     Preload preload;
     /** Completes when the attempt to reserve room in the cache has finished. */
-    CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> roomReserved = CompletableFuture.completedFuture(null);
 
     @Nullable
     Download download;

@@ -12,7 +12,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.files.fetch.cache.CachedFile;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.Retries;
@@ -88,9 +88,9 @@ public final class Preloads {
         PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
         Optional<String> known = options.digest().filter(digest -> options.onlyFromGroup());
         FetchRequests.Task<Boolean> task = known.isPresent()
-                ? () -> prepare(
-                        known.get(), known.get(), () -> fetches.requests().inquire(known.get()), preload)
-                : () -> prepare(check(uri, options), options, preload);
+                ? () -> fetchAndSend(
+                        known.get(), known.get(), () -> fetches.requests().findInCacheOrGroup(known.get()), preload)
+                : () -> fetchAndSend(check(uri, options), options, preload);
         var unused = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
         return preload.begun();
     }
@@ -131,10 +131,10 @@ public final class Preloads {
                 .orElseThrow(() -> new NotSharedException("it has no cache key"));
         long bytes = content == null ? item.bytes().orElseThrow() : content.bytes();
         ContentCache store = fetches.requests().store();
-        if (!store.space().accepts(key, bytes) && !store.has(key)) {
-            throw new OverlayException(HttpUrl.of(item.uri()) + " has " + DiskBudget.text(bytes)
+        if (!store.space().fitsLimit(key, bytes) && !store.has(key)) {
+            throw new OverlayException(HttpUrl.of(item.uri()) + " has " + DiskBudget.formatSize(bytes)
                     + " and must pass through this node's cache, which has room for "
-                    + DiskBudget.text(store.space().limitBytes())
+                    + DiskBudget.formatSize(store.space().unpinnedLimitBytes())
                     + "; raise banyan.origin.limit, or preload from another node");
         }
         lengths.put(StoredName.of(key), bytes);
@@ -142,29 +142,36 @@ public final class Preloads {
 
     /** Checks the request at the origin, waiting through short outages. Blocks. */
     private OriginContent check(URI uri, FetchOptions options) throws IOException {
-        Retries retries = Retries.upTo(RETRY_AFTER_MAX);
+        Retries retries = Retries.forClient(RETRY_AFTER_MAX);
         while (true) {
             try {
-                return resources.origin().check(Origin.request(uri, options)).discardBody();
+                return resources
+                        .origin()
+                        .check(OriginClient.request(uri, options))
+                        .discardBody();
             } catch (OriginException e) {
-                Retries.pause(retries.after(e, 0, System.nanoTime()).orElseThrow(() -> e));
+                Retries.pause(retries.delayAfterFailure(e, 0, System.nanoTime()).orElseThrow(() -> e));
             }
         }
     }
 
-    private boolean prepare(OriginContent content, FetchOptions options, PendingFetch.Preload preload)
+    private boolean fetchAndSend(OriginContent content, FetchOptions options, PendingFetch.Preload preload)
             throws IOException {
         Representation found = content.representation();
         String key = found.cacheKey()
                 .orElseThrow(() -> new NotSharedException(
                         found.restriction().orElseThrow() + "; members could not use a preloaded copy"
                                 + (found.length().isPresent() ? " unless its digest is given" : "")));
-        return prepare(
-                key, content.request().name(), () -> fetches.requests().share(content, options, preload), preload);
+        return fetchAndSend(
+                key,
+                content.request().name(),
+                () -> fetches.requests().obtainSharedCopy(content, options, preload),
+                preload);
     }
 
     /** Gets the content into the cache, then sends the cached copy, unless a download has already started the transfer. Blocks. */
-    private boolean prepare(String key, String name, FetchResult.Sharing sharing, PendingFetch.Preload preload)
+    private boolean fetchAndSend(
+            String key, String name, FetchResult.SharedCopyProvider sharing, PendingFetch.Preload preload)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             if (sharing.join() instanceof IncomingCopy copy) {
@@ -179,8 +186,8 @@ public final class Preloads {
                 CachedFile file = fetches.requests().openVerified(key);
                 TransferHeader draft =
                         fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
-                fetches.afterOffer(
-                        draft, preload.limit(), () -> afterOthers(key, () -> send(key, draft, file, preload)));
+                fetches.offerPatchesThen(
+                        draft, preload.limit(), () -> afterEarlierPreloads(key, () -> send(key, draft, file, preload)));
                 return true;
             } catch (StoreException e) {
                 if (attempt == ATTEMPTS_MAX) {
@@ -191,21 +198,21 @@ public final class Preloads {
     }
 
     /** Runs {@code next} once no preload of the key is running. A second transfer would supersede the first before it has finished. */
-    private void afterOthers(String key, Runnable next) {
+    private void afterEarlierPreloads(String key, Runnable next) {
         Transfer before = running.get(key);
         if (before == null || before.completion().toCompletableFuture().isDone()) {
             next.run();
         } else {
-            before.completion().whenComplete((result, failure) -> afterOthers(key, next));
+            before.completion().whenComplete((result, failure) -> afterEarlierPreloads(key, next));
         }
     }
 
     /** @param draft the header, apart from its lease epoch */
     private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
-        boolean accepted = group.later(() -> {
+        boolean accepted = group.runOnLoop(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
-            send(file, draft.as(draft.fileName(), new TransferKind.Fetched(fetch)), preload);
-            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
+            send(file, draft.withNameAndKind(draft.fileName(), new TransferKind.Fetched(fetch)), preload);
+            wiring.tellCoordinator((coordinator, now) -> coordinator.downloadCompleted(now, key));
         });
         if (!accepted) {
             file.close();

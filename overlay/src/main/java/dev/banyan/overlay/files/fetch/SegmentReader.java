@@ -6,8 +6,8 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.files.fetch.cache.OutputFiles;
 import dev.banyan.overlay.files.fetch.core.Fallback;
-import dev.banyan.overlay.files.fetch.core.SegmentPace;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.core.SegmentPacer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.Retries;
@@ -38,26 +38,26 @@ final class SegmentReader extends BlockInputStream {
     private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
 
     /** A requested segment. The open cursor prevents its eviction. */
-    private record Requested(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
+    private record RequestedSegment(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
 
     private final Segments segments;
     private final FetchResult result;
-    private final SegmentPace pace;
+    private final SegmentPacer pace;
     private final Optional<OutputFiles.Output> output;
 
     /** By offset; at most {@link Segments#WINDOW}. */
-    private final Map<Long, Requested> window = new ConcurrentHashMap<>();
+    private final Map<Long, RequestedSegment> window = new ConcurrentHashMap<>();
 
-    private final Retries retries = Retries.ofNode();
+    private final Retries retries = Retries.forNode();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Verified bytes that have not been returned; they end at {@link #position}. */
     private ByteBuf chunk = Unpooled.EMPTY_BUFFER;
 
-    private final Instant lastRequestTime;
+    private final Instant requestDeadline;
 
     /** The origin's response for all remaining bytes, used instead of segments once the credentials are about to expire. */
-    private volatile @Nullable InputStream rest;
+    private volatile @Nullable InputStream originResponse;
 
     private long position;
     private int rejoins;
@@ -65,10 +65,10 @@ final class SegmentReader extends BlockInputStream {
     SegmentReader(Segments segments, FetchResult result, long position) {
         this.segments = segments;
         this.result = result;
-        this.pace = new SegmentPace(result.wiring().nanoClock().getAsLong());
+        this.pace = new SegmentPacer(result.wiring().nanoClock().getAsLong());
         this.position = position;
         this.output = segments.output().get();
-        this.lastRequestTime = Credentials.expiry(segments.whole().request())
+        this.requestDeadline = Credentials.expiry(segments.whole().request())
                 .map(expiry -> expiry.minus(EXPIRY_MARGIN))
                 .orElse(Instant.MAX);
     }
@@ -79,8 +79,8 @@ final class SegmentReader extends BlockInputStream {
             if (position == segments.whole().bytes()) {
                 return -1;
             }
-            if (rest != null || Instant.now().isAfter(lastRequestTime)) {
-                return rest().read(into, offset, length);
+            if (originResponse != null || Instant.now().isAfter(requestDeadline)) {
+                return originResponse().read(into, offset, length);
             }
             long start = position - position % segments.segmentBytes();
             try {
@@ -96,13 +96,13 @@ final class SegmentReader extends BlockInputStream {
     }
 
     /** Returns one response for all remaining bytes. Origins check credentials only when a request starts, so it survives their expiry. */
-    private InputStream rest() throws IOException {
-        InputStream body = rest;
+    private InputStream originResponse() throws IOException {
+        InputStream body = originResponse;
         if (body == null) {
             window.keySet().forEach(this::release);
             result.reportBypass("it does not fit into the cache, and its credentials are about to expire");
             body = result.wiring().origin().get().open(segments.whole(), position);
-            rest = body;
+            originResponse = body;
         }
         if (closed.get()) {
             body.close();
@@ -115,8 +115,8 @@ final class SegmentReader extends BlockInputStream {
         if (failure.fallback() == Fallback.NONE) {
             // A segment's download gives up early if it has received nothing. This reader is in the middle of a file,
             // so it retries longer.
-            Duration wait = OriginException.in(failure)
-                    .flatMap(outage -> retries.after(
+            Duration wait = OriginException.findIn(failure)
+                    .flatMap(outage -> retries.delayAfterFailure(
                             outage, position, result.wiring().nanoClock().getAsLong()))
                     .orElseThrow(() -> failure);
             result.wiring().pause().sleep(wait);
@@ -129,19 +129,19 @@ final class SegmentReader extends BlockInputStream {
 
     private void readChunk(long start) throws IOException {
         boolean isNew = position == start || !window.containsKey(start);
-        Requested segment = request(start);
+        RequestedSegment segment = request(start);
         if (isNew) {
-            requestAfter(start);
+            prefetchAfter(start);
         }
-        long within = position - start;
-        int chunkBytes = segment.cursor().await(within + 1).chunkBytes();
-        int length =
-                (int) Math.min(chunkBytes - within % chunkBytes, segment.copy().bytes() - within);
-        boolean isLast = within + length == segment.copy().bytes();
-        VerifiedFile file = segment.cursor().await(within + length);
+        long offsetInSegment = position - start;
+        int chunkBytes = segment.cursor().await(offsetInSegment + 1).chunkBytes();
+        int length = (int) Math.min(
+                chunkBytes - offsetInSegment % chunkBytes, segment.copy().bytes() - offsetInSegment);
+        boolean isLast = offsetInSegment + length == segment.copy().bytes();
+        VerifiedFile file = segment.cursor().await(offsetInSegment + length);
         chunk = chunk.capacity() < length ? Unpooled.wrappedBuffer(new byte[length]) : chunk;
         try {
-            file.read(within, length, chunk.clear());
+            file.read(offsetInSegment, length, chunk.clear());
             if (isLast && output.isPresent()) {
                 output.get().add(segment.key(), start, file);
             }
@@ -150,7 +150,7 @@ final class SegmentReader extends BlockInputStream {
             segment.cursor().failed(file, e);
             return;
         }
-        result.comesFrom(segment.copy().from());
+        result.setFrom(segment.copy().from());
         position += length;
         if (isLast) {
             release(start);
@@ -160,7 +160,7 @@ final class SegmentReader extends BlockInputStream {
     }
 
     private void evictBehind(long start) throws IOException {
-        Optional<String> key = segments.keyBehind(start);
+        Optional<String> key = segments.keyToEvictBehind(start);
         if (key.isEmpty()) {
             return;
         }
@@ -169,13 +169,13 @@ final class SegmentReader extends BlockInputStream {
                 && !closed.get()
                 && pace.mustWait(
                         result.wiring().nanoClock().getAsLong(),
-                        segments.requests().deliveriesOf(key.get()))) {
+                        segments.requests().deliveryCountOf(key.get()))) {
             result.wiring().pause().sleep(DELIVERY_POLL);
         }
         segments.requests().evict(key.get());
     }
 
-    private void requestAfter(long start) throws IOException {
+    private void prefetchAfter(long start) throws IOException {
         long end = Math.min(segments.whole().bytes(), start + (long) Segments.WINDOW * segments.segmentBytes());
         try {
             for (long next = start + segments.segmentBytes(); next < end; next += segments.segmentBytes()) {
@@ -186,16 +186,16 @@ final class SegmentReader extends BlockInputStream {
         }
     }
 
-    private Requested request(long start) throws IOException {
-        Requested segment = window.get(start);
+    private RequestedSegment request(long start) throws IOException {
+        RequestedSegment segment = window.get(start);
         if (segment == null) {
             OriginContent content =
-                    segments.at(start, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
+                    segments.segmentAt(start, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
             SharedCopy copy = segments.join(content);
             if (copy.bytes() != content.bytes()) {
                 throw new SharedCopy.Failure("a cached segment has the wrong length", Fallback.BYPASS, null);
             }
-            segment = new Requested(content.cacheKey().orElseThrow(), copy, copy.open());
+            segment = new RequestedSegment(content.cacheKey().orElseThrow(), copy, copy.open());
             window.put(start, segment);
         }
         if (closed.get()) {
@@ -206,7 +206,7 @@ final class SegmentReader extends BlockInputStream {
     }
 
     private void release(long start) {
-        Requested segment = window.remove(start);
+        RequestedSegment segment = window.remove(start);
         if (segment != null) {
             segment.cursor().close();
         }
@@ -216,8 +216,8 @@ final class SegmentReader extends BlockInputStream {
     public void close() {
         if (!closed.getAndSet(true)) {
             window.keySet().forEach(this::release);
-            output.ifPresent(OutputFiles.Output::release);
-            Optional.ofNullable(rest).ifPresent(Origin::close);
+            output.ifPresent(OutputFiles.Output::closeWhenIdle);
+            Optional.ofNullable(originResponse).ifPresent(OriginClient::close);
         }
     }
 }

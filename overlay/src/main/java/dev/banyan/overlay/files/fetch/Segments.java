@@ -24,25 +24,25 @@ record Segments(
     static final int WINDOW = 3;
 
     /** Returns the segment at {@code offset}, a multiple of the segment size. Its download waits {@code delay} before using the origin. */
-    OriginContent at(long offset, Duration delay) {
+    OriginContent segmentAt(long offset, Duration delay) {
         return whole.part(new OriginContent.Segment(
                 offset, (int) Math.min(segmentBytes, whole.bytes() - offset), options.digest(), delay));
     }
 
     /** Finds a segment in the cache, or requests it from the group. Blocking. */
     SharedCopy join(OriginContent segment) throws SharedCopy.Failure {
-        return requests.share(segment, options, null);
+        return requests.obtainSharedCopy(segment, options, null);
     }
 
     /** Returns the key of the segment that lies half a cache size before {@code offset}. Evicting it keeps one file from filling the cache. */
-    Optional<String> keyBehind(long offset) {
-        long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
+    Optional<String> keyToEvictBehind(long offset) {
+        long old = offset - requests.store().space().unpinnedLimitBytes() / 2 / segmentBytes * segmentBytes;
         return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
     }
 
     /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
     void reject() {
-        requests.reject(this);
+        requests.rejectSegments(this);
         for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {
             requests.evict(keyAt(offset));
         }
@@ -53,6 +53,6 @@ record Segments(
     }
 
     private String keyAt(long offset) {
-        return at(offset, Duration.ZERO).cacheKey().orElseThrow();
+        return segmentAt(offset, Duration.ZERO).cacheKey().orElseThrow();
     }
 }

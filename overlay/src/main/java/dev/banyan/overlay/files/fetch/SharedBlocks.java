@@ -34,7 +34,7 @@ final class SharedBlocks implements BlockSource {
     }
 
     @Override
-    public @Nullable Unproven read(long position, int length, byte[] into, int offset) throws IOException {
+    public @Nullable BlockIdentity read(long position, int length, byte[] into, int offset) throws IOException {
         while (true) {
             VerifiedFile file = cursor.await(position + length);
             ByteBuf block = Unpooled.wrappedBuffer(into, offset, length).clear();
@@ -45,7 +45,7 @@ final class SharedBlocks implements BlockSource {
                 }
                 boolean isChunk = position % file.chunkBytes() == 0
                         && length == Math.min(file.chunkBytes(), file.sizeBytes() - position);
-                return new Unproven(
+                return new BlockIdentity(
                         isChunk ? file.digest((int) (position / file.chunkBytes())) : Digests.ofChunk(block), file);
             } catch (StoreException e) {
                 cursor.failed(file, e);

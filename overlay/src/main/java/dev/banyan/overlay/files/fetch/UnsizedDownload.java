@@ -5,7 +5,7 @@ import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
@@ -27,11 +27,11 @@ import org.slf4j.LoggerFactory;
  * entry is stored empty. That sends all waiting members to the origin at once; otherwise each would repeat the attempt in turn.
  */
 final class UnsizedDownload {
-    static final Duration FAILURE_KEPT = Duration.ofSeconds(30);
+    static final Duration FAILURE_RETENTION = Duration.ofSeconds(30);
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(UnsizedDownload.class);
-    private static final int PART_BYTES = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
     private static final int RESERVATION_STEP_BYTES = 16 << 20;
 
     private final String key;
@@ -56,7 +56,7 @@ final class UnsizedDownload {
         lastDataNanos = System.nanoTime();
         ContentCache store = requests.store();
         try {
-            store.add(key, this::copy);
+            store.add(key, this::downloadTo);
             succeeded = true;
         } catch (IOException e) {
             if (cancelled) {
@@ -72,19 +72,19 @@ final class UnsizedDownload {
         }
     }
 
-    private void copy(Path file) throws IOException {
-        Origin.Opened response = resources.origin().get(content.request());
+    private void downloadTo(Path file) throws IOException {
+        OriginClient.ContentAndBody response = resources.origin().get(content.request());
         connection = response.body();
         Optional<String> digest = content.request().digest();
         try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create());
                 OutputStream out = Files.newOutputStream(file)) {
             Representation found = response.content().representation();
             if (!found.isSameAs(content.representation())
-                    || found.cacheKey().or(found::unsizedKey).isEmpty()) {
+                    || found.cacheKey().or(found::unsizedCacheKey).isEmpty()) {
                 throw OriginException.changed(content.request().url());
             }
             body.on(digest.isPresent());
-            byte[] part = new byte[PART_BYTES];
+            byte[] part = new byte[BUFFER_BYTES];
             long bytes = 0;
             long reservedBytes = 0;
             for (int length = body.read(part); length >= 0; length = body.read(part)) {
@@ -98,13 +98,13 @@ final class UnsizedDownload {
                 receivedBytes = bytes;
             }
             if (digest.isPresent()) {
-                Digests.requireKey(digest.get(), body.getMessageDigest());
+                Digests.requireMatchesKey(digest.get(), body.getMessageDigest());
             }
         }
     }
 
     private long reserve(long bytes) throws NotSharedException {
-        if (!requests.store().space().accepts(2 * bytes)) {
+        if (!requests.store().space().fitsLimit(2 * bytes)) {
             throw new NotSharedException("it has no stated length, and exceeds half of banyan.origin.limit");
         }
         long wanted = bytes + Math.min(bytes / 4, RESERVATION_STEP_BYTES);
@@ -117,14 +117,14 @@ final class UnsizedDownload {
 
     /** Returns whether the entry records a failed download. Blocking. */
     static boolean hasFailed(ContentCache store, String key) {
-        return key.startsWith(CacheKeys.UNSIZED)
+        return key.startsWith(CacheKeys.UNSIZED_PREFIX)
                 && store.find(key).filter(entry -> entry.bytes() == 0).isPresent();
     }
 
-    /** Returns whether the entry records a failure that is older than {@link #FAILURE_KEPT}, which can happen after a restart. Blocking. */
+    /** Returns whether the entry records a failure that is older than {@link #FAILURE_RETENTION}, which can happen after a restart. Blocking. */
     static boolean hasExpiredFailure(ContentCache store, String key) {
         return hasFailed(store, key)
-                && System.currentTimeMillis() - store.path(key).toFile().lastModified() > FAILURE_KEPT.toMillis();
+                && System.currentTimeMillis() - store.path(key).toFile().lastModified() > FAILURE_RETENTION.toMillis();
     }
 
     /** Returns false if the origin has stalled, so that another member should try. Any thread. */
@@ -166,6 +166,6 @@ final class UnsizedDownload {
     /** Stops the download. Any thread; never blocks. */
     void cancel() {
         cancelled = true;
-        connection.ifPresent(body -> resources.downloads().offer(() -> Origin.close(body)));
+        connection.ifPresent(body -> resources.downloadPool().offer(() -> OriginClient.close(body)));
     }
 }

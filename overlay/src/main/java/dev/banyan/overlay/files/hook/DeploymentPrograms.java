@@ -24,28 +24,28 @@ public final class DeploymentPrograms {
      *
      * @param listener receives the result, unless the node stops first; must not block
      */
-    public void check(Invocation invocation, Consumer<HookRun> listener) {
-        runBriefly(HookProcess.Role.HEALTH_CHECK, invocation, listener);
+    public void runHealthCheck(Invocation invocation, Consumer<HookRun> listener) {
+        runUnrecorded(HookProcess.Role.HEALTH_CHECK, invocation, listener);
     }
 
-    /** Runs the program whose output is attached to the report of a failure, with the time limit of a health check. The result is reported as for {@link #check}. */
-    public void explain(Invocation invocation, Consumer<HookRun> listener) {
-        runBriefly(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
+    /** Runs the program whose output is attached to the report of a failure, with the time limit of a health check. The result is reported as for {@link #runHealthCheck}. */
+    public void runFailureOutput(Invocation invocation, Consumer<HookRun> listener) {
+        runUnrecorded(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
     }
 
-    private void runBriefly(HookProcess.Role role, Invocation invocation, Consumer<HookRun> listener) {
+    private void runUnrecorded(HookProcess.Role role, Invocation invocation, Consumer<HookRun> listener) {
         threads.forDeployments()
                 .execute(() ->
                         runOnce(role, invocation, UUID.randomUUID().toString()).ifPresent(listener));
     }
 
-    /** Runs a lifecycle hook. If the node dies, it terminates the hook at its next start. The result is reported as for {@link #check}. */
-    public void runLifecycle(Invocation invocation, Consumer<HookRun> listener) {
+    /** Runs a lifecycle hook. If the node dies, it terminates the hook at its next start. The result is reported as for {@link #runHealthCheck}. */
+    public void runLifecycleHook(Invocation invocation, Consumer<HookRun> listener) {
         String run = UUID.randomUUID().toString();
         HookRecord record = new HookRecord(
                 HookRecord.FORMAT,
                 invocation.target.toString(),
-                HookRecord.DEPLOYMENT + run,
+                HookRecord.DEPLOYMENT_PREFIX + run,
                 invocation.source,
                 invocation.version,
                 0,
@@ -53,7 +53,7 @@ public final class DeploymentPrograms {
                 run,
                 Optional.empty());
         // Go through the scheduler thread, so that hooks left over from the node's previous run are terminated first.
-        threads.schedule(() -> threads.forDeployments().execute(() -> {
+        threads.runOnScheduler(() -> threads.forDeployments().execute(() -> {
             records.writeIfPossible(record);
             runOnce(HookProcess.Role.HOOK, invocation, run).ifPresent(result -> {
                 records.remove(record);

@@ -43,7 +43,7 @@ final class HookLauncher {
         try {
             return process.run();
         } finally {
-            invocation.ended(process.output());
+            invocation.setOutput(process.output());
             running.remove(process);
         }
     }
@@ -58,7 +58,7 @@ final class HookLauncher {
                         ? Sha256.hex(Files.newInputStream(invocation.target))
                         : invocation.version);
         variables.put("BANYAN_SOURCE", invocation.source);
-        variables.put(HookProcesses.VARIABLE, run);
+        variables.put(HookTerminator.RUN_ID_VARIABLE, run);
         variables.putAll(invocation.variables);
         return variables;
     }

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /** Runs one hook or health check as a child process, on the calling thread. Enforces the timeout and keeps the last lines of output. */
 final class HookProcess {
     private static final long POLL_MILLIS = 20;
-    private static final int PART_BYTES = 16 * 1024;
+    private static final int READ_BYTES_MAX = 16 * 1024;
     /** Bounds the output that is read after the exit, because a child process may keep writing. */
-    private static final int REST_PARTS_MAX = 64;
+    private static final int READS_AFTER_EXIT_MAX = 64;
 
     /** The kinds of program, as messages name them. */
     enum Role {
@@ -44,7 +44,7 @@ final class HookProcess {
     private volatile boolean stopped;
     private volatile boolean abandoned;
 
-    /** @param environment added to the node's; contains {@link HookProcesses#VARIABLE} */
+    /** @param environment added to the node's; contains {@link HookTerminator#RUN_ID_VARIABLE} */
     HookProcess(
             Role role,
             Invocation.Program program,
@@ -102,22 +102,23 @@ final class HookProcess {
         long startedNanos = System.nanoTime();
         try (InputStream stdout = process.getInputStream()) {
             while (true) {
-                boolean wrote = read(stdout);
+                boolean wrote = readAvailableOutput(stdout);
                 if (abandoned) {
                     return Optional.empty();
                 }
                 if (stopped) {
-                    end(process);
+                    terminate(process);
                     return Optional.empty();
                 }
                 if (cancelled.getAsBoolean()) {
-                    HookProcesses.cancel(environment.getOrDefault(HookProcesses.VARIABLE, ""), process.toHandle());
+                    HookTerminator.terminateQuickly(
+                            environment.getOrDefault(HookTerminator.RUN_ID_VARIABLE, ""), process.toHandle());
                     return Optional.of(HookRun.failed("cancelled", output.lines()));
                 }
                 if (System.nanoTime() - startedNanos > timeout.toNanos()) {
-                    end(process);
+                    terminate(process);
                     return Optional.of(HookRun.failed(
-                            "timed out after " + Durations.text(timeout) + role.timeoutSetting, output.lines()));
+                            "timed out after " + Durations.format(timeout) + role.timeoutSetting, output.lines()));
                 }
                 if (!wrote && process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                     readRest(stdout);
@@ -125,12 +126,12 @@ final class HookProcess {
                 }
             }
         } catch (IOException e) {
-            end(process);
+            terminate(process);
             return Optional.of(
                     HookRun.failed("cannot read the output of " + role.text + ": " + e.getMessage(), output.lines()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            end(process);
+            terminate(process);
             return Optional.empty();
         }
     }
@@ -143,8 +144,8 @@ final class HookProcess {
     }
 
     /** Never waits: a program that the hook has left behind may hold the pipe open. */
-    private boolean read(InputStream stdout) throws IOException {
-        int available = Math.min(PART_BYTES, stdout.available());
+    private boolean readAvailableOutput(InputStream stdout) throws IOException {
+        int available = Math.min(READ_BYTES_MAX, stdout.available());
         if (available > 0) {
             byte[] part = stdout.readNBytes(available);
             output.add(part, part.length);
@@ -153,12 +154,13 @@ final class HookProcess {
     }
 
     private void readRest(InputStream stdout) throws IOException {
-        for (int part = 0; part < REST_PARTS_MAX && read(stdout); part++) {
+        for (int part = 0; part < READS_AFTER_EXIT_MAX && readAvailableOutput(stdout); part++) {
             // Each read appends to the output.
         }
     }
 
-    private void end(Process process) {
-        HookProcesses.end(environment.getOrDefault(HookProcesses.VARIABLE, ""), Stream.of(process.toHandle()));
+    private void terminate(Process process) {
+        HookTerminator.terminate(
+                environment.getOrDefault(HookTerminator.RUN_ID_VARIABLE, ""), Stream.of(process.toHandle()));
     }
 }

@@ -28,16 +28,16 @@ final class HookQueue {
     /** The maximum number of names with a running or waiting job. */
     private static final int NAMES_MAX = 1000;
     /** The number of runs between sweeps of the records of deleted files. */
-    static final int SWEEP_EVERY = 64;
+    static final int RUNS_PER_SWEEP = 64;
 
     private final HookSettings settings;
     private final HookRecords records;
     private final HookThreads threads;
     private final HookLauncher launcher;
-    private final BiConsumer<Path, String> succeeded;
+    private final BiConsumer<Path, String> successListener;
     private final Map<String, Slot> slots = new HashMap<>();
     private int runsSinceSweep;
-    private Set<HookRecord> orphans = Set.of();
+    private Set<HookRecord> orphansOfLastSweep = Set.of();
 
     /** A requested run. {@code listener} receives the result and must not block; {@code deployed} is present for a deployment's run. */
     record Job(HookRecord record, Consumer<HookRun> listener, Optional<Invocation> deployed) {
@@ -65,12 +65,12 @@ final class HookQueue {
             HookRecords records,
             HookThreads threads,
             HookLauncher launcher,
-            BiConsumer<Path, String> succeeded) {
+            BiConsumer<Path, String> successListener) {
         this.settings = settings;
         this.records = records;
         this.threads = threads;
         this.launcher = launcher;
-        this.succeeded = succeeded;
+        this.successListener = successListener;
     }
 
     /** Terminates the leftover processes from before the node's restart, and queues the runs that were pending. */
@@ -81,23 +81,23 @@ final class HookQueue {
                     records.remove(record);
                 }
                 // Earlier Banyan versions kept a success only in this record, so report it again.
-                recordSuccess(record, record.result().get());
+                notifyIfSucceeded(record, record.result().get());
                 continue;
             }
             if (!record.run().isEmpty()) {
-                HookProcesses.end(record.run(), Stream.empty());
+                HookTerminator.terminate(record.run(), Stream.empty());
             }
-            if (record.transfer().startsWith(HookRecord.DEPLOYMENT)) {
+            if (record.transfer().startsWith(HookRecord.DEPLOYMENT_PREFIX)) {
                 // The deployment runs it again, unless it has been aborted meanwhile.
                 records.remove(record);
-            } else if (record.hasSameInode() && settings.isStartedBy(record.source())) {
+            } else if (record.targetHasSameInode() && settings.isEnabledFor(record.source())) {
                 submit(new Job(record, result -> {}));
             } else {
                 LOG.warn(
                         "dropping the unfinished hook for {} from {}: {}",
                         record.target(),
                         record.source(),
-                        record.hasSameInode()
+                        record.targetHasSameInode()
                                 ? "banyan.receive no longer enables it for this source"
                                 : "the path has since been replaced");
                 records.remove(record);
@@ -105,8 +105,8 @@ final class HookQueue {
         }
     }
 
-    /** See {@link Hooks#report}. */
-    void report(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
+    /** See {@link Hooks#reportEarlierRun}. */
+    void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);
         Slot slot = slots.get(target);
         Job waiting = record.map(known -> new Job(known, listener)).orElse(null);
@@ -126,7 +126,7 @@ final class HookQueue {
         Slot slot = slots.get(target);
         if (job.record().isReplacedVersion()) {
             // Transfers report on threads of their own, so an earlier version can arrive here after a later one.
-            skip(job);
+            failAsSuperseded(job);
         } else if (slot == null && slots.size() >= NAMES_MAX) {
             records.remove(job.record());
             job.listener()
@@ -142,13 +142,13 @@ final class HookQueue {
             Job skipped = slot.next;
             slot.next = job;
             if (skipped != null && !skipped.isOfSameTransfer(job)) {
-                skip(skipped);
+                failAsSuperseded(skipped);
             }
         }
     }
 
     /** Fails a job that a newer version has superseded. */
-    void skip(Job job) {
+    void failAsSuperseded(Job job) {
         records.remove(job.record());
         job.listener().accept(HookRun.failed("another version arrived before the hook could run", List.of()));
     }
@@ -156,11 +156,11 @@ final class HookQueue {
     private void begin(Job job) {
         HookRecord record = job.record();
         if (launcher.isStopping()) {
-            ended(record, Optional.empty());
+            onRunEnded(record, Optional.empty());
         } else {
             (job.deployed().isPresent() ? threads.forDeployments() : threads.forTransfers()).execute(() -> {
                 Optional<HookRun> result = execute(record, job.deployed());
-                threads.schedule(() -> ended(record, result));
+                threads.runOnScheduler(() -> onRunEnded(record, result));
             });
         }
     }
@@ -175,13 +175,13 @@ final class HookQueue {
         Invocation invocation =
                 deployed.orElseGet(() -> new Invocation(record.source(), record.path(), record.version(), Map.of()));
         if (invocation.program.command().isEmpty()) {
-            invocation = invocation.of(new Invocation.Program(settings.command(), Optional.empty()));
+            invocation = invocation.withProgram(new Invocation.Program(settings.command(), Optional.empty()));
         }
         try {
             if (deployed.isPresent()) {
-                records.writeIfPossible(record.begun(run));
+                records.writeIfPossible(record.withRunStarted(run));
             } else {
-                records.write(record.begun(run));
+                records.write(record.withRunStarted(run));
             }
             // This run may undo the effect of an earlier successful one.
             removeOtherFinished(record);
@@ -197,7 +197,7 @@ final class HookQueue {
     }
 
     private void removeOtherFinished(HookRecord record) {
-        records.of(record.target()).stream()
+        records.findAll(record.target()).stream()
                 .filter(other -> other.result().isPresent() && !other.transfer().equals(record.transfer()))
                 .forEach(records::remove);
     }
@@ -207,14 +207,14 @@ final class HookQueue {
         if (record.result().isPresent() || !record.wasThere() || record.inode() == 0) {
             return record.result();
         }
-        return records.of(record.target()).stream()
+        return records.findAll(record.target()).stream()
                 .filter(earlier -> earlier.inode() == record.inode())
                 .flatMap(earlier -> earlier.result().stream())
-                .filter(HookRun::worked)
+                .filter(HookRun::succeeded)
                 .findFirst();
     }
 
-    private void ended(HookRecord record, Optional<HookRun> result) {
+    private void onRunEnded(HookRecord record, Optional<HookRun> result) {
         Slot slot = slots.get(record.target());
         if (launcher.isAbandoned() || slot == null) {
             return;
@@ -228,7 +228,7 @@ final class HookQueue {
             return;
         }
         try {
-            records.write(record.ended(result.get()));
+            records.write(record.withResult(result.get()));
             removeOtherFinished(record);
         } catch (IOException e) {
             LOG.warn(
@@ -236,7 +236,7 @@ final class HookQueue {
                     record.target(),
                     e.toString());
         }
-        recordSuccess(record, result.get());
+        notifyIfSucceeded(record, result.get());
         slot.current.listener().accept(result.get());
         Job next = slot.next;
         if (next == null) {
@@ -246,30 +246,30 @@ final class HookQueue {
             slot.next = null;
             begin(next);
         }
-        if (++runsSinceSweep == SWEEP_EVERY) {
+        if (++runsSinceSweep == RUNS_PER_SWEEP) {
             runsSinceSweep = 0;
-            sweep();
+            sweepOrphanedRecords();
         }
     }
 
     /** Removes the finished records whose files were gone at the previous sweep too. The delay leaves time to report their results. */
-    private void sweep() {
+    private void sweepOrphanedRecords() {
         Map<Boolean, Set<HookRecord>> byAge = records.all().stream()
                 .filter(record ->
                         record.result().isPresent() && !Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS))
-                .collect(Collectors.partitioningBy(orphans::contains, Collectors.toSet()));
+                .collect(Collectors.partitioningBy(orphansOfLastSweep::contains, Collectors.toSet()));
         byAge.getOrDefault(true, Set.of()).forEach(records::remove);
-        orphans = byAge.getOrDefault(false, Set.of());
+        orphansOfLastSweep = byAge.getOrDefault(false, Set.of());
     }
 
-    private void recordSuccess(HookRecord record, HookRun result) {
-        if (result.worked() && !record.version().isEmpty()) {
-            succeeded.accept(record.path(), record.version());
+    private void notifyIfSucceeded(HookRecord record, HookRun result) {
+        if (result.succeeded() && !record.version().isEmpty()) {
+            successListener.accept(record.path(), record.version());
         }
     }
 
     private static void log(HookRecord record, HookRun result) {
-        if (result.worked()) {
+        if (result.succeeded()) {
             LOG.info("the hook for {} succeeded", record.target());
         } else {
             LOG.warn("the hook for {} failed (exit code {}): {}", record.target(), result.exitCode(), result.output());

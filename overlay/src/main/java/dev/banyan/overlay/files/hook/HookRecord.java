@@ -32,7 +32,7 @@ record HookRecord(
     static final int FORMAT = 1;
 
     /** Precedes the ID of a deployment's run in {@link #transfer}. No node name contains a colon. */
-    static final String DEPLOYMENT = "deployment:";
+    static final String DEPLOYMENT_PREFIX = "deployment:";
 
     /** @param staged the current location of the content */
     static HookRecord pending(
@@ -50,11 +50,11 @@ record HookRecord(
                 Optional.empty());
     }
 
-    HookRecord begun(String newRun) {
+    HookRecord withRunStarted(String newRun) {
         return new HookRecord(format, target, transfer, source, version, inode, wasThere, newRun, Optional.empty());
     }
 
-    HookRecord ended(HookRun outcome) {
+    HookRecord withResult(HookRun outcome) {
         return new HookRecord(format, target, transfer, source, version, inode, wasThere, run, Optional.of(outcome));
     }
 
@@ -64,11 +64,11 @@ record HookRecord(
 
     /** Whether this is a version of a directory that another version has replaced since. */
     boolean isReplacedVersion() {
-        return !version.isEmpty() && !hasSameInode();
+        return !version.isEmpty() && !targetHasSameInode();
     }
 
     /** Whether the target still is the file or directory that arrived. */
-    boolean hasSameInode() {
+    boolean targetHasSameInode() {
         try {
             return UnixAttributes.inode(path()) == inode;
         } catch (IOException e) {

@@ -34,7 +34,7 @@ final class HookRecords {
     }
 
     private Path fileOf(String target, String transfer) {
-        return directory.resolve(Digests.token(target) + "-" + Digests.token(transfer) + SUFFIX);
+        return directory.resolve(Digests.fileNameToken(target) + "-" + Digests.fileNameToken(transfer) + SUFFIX);
     }
 
     /** Writes a record durably. */
@@ -64,8 +64,8 @@ final class HookRecords {
         return read(fileOf(target, transfer));
     }
 
-    List<HookRecord> of(String target) {
-        return all(Digests.token(target) + "-*" + SUFFIX);
+    List<HookRecord> findAll(String target) {
+        return all(Digests.fileNameToken(target) + "-*" + SUFFIX);
     }
 
     List<HookRecord> all() {
@@ -94,7 +94,8 @@ final class HookRecords {
 
     private static Optional<HookRecord> read(Path file) {
         try {
-            return Optional.of(JsonFile.bind(JsonFile.read(file, JsonNode.class), HookRecord.class, HookRecord.FORMAT));
+            return Optional.of(
+                    JsonFile.convertTree(JsonFile.read(file, JsonNode.class), HookRecord.class, HookRecord.FORMAT));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (Checksum.MismatchException | JsonProcessingException e) {

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
     /** The keys of the hooks that only deployments run. */
-    static final List<String> LIFECYCLE_HOOKS = List.of("before-rollout", "before-switch", "after-healthy");
+    static final List<String> LIFECYCLE_HOOK_KEYS = List.of("before-rollout", "before-switch", "after-healthy");
 
     public HookSettings {
         command = List.copyOf(command);
@@ -26,7 +26,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         List<String> from = receive.texts("hook-from");
         for (String name : from) {
             if (!Names.NODE.matcher(name).matches()) {
-                throw receive.bad(
+                throw receive.invalid(
                         "hook-from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
             }
         }
@@ -34,7 +34,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
     }
 
     /** Whether transfers from the node {@code source} start the hook. */
-    public boolean isStartedBy(String source) {
+    public boolean isEnabledFor(String source) {
         return !command.isEmpty() && from.contains(source);
     }
 
@@ -45,9 +45,10 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
 
     /** Reads a program and its arguments; empty for none. */
     public static List<String> command(Section receive, String key) {
-        List<String> command = LIFECYCLE_HOOKS.contains(key) ? receive.texts(key, List.of()) : receive.texts(key);
+        List<String> command = LIFECYCLE_HOOK_KEYS.contains(key) ? receive.texts(key, List.of()) : receive.texts(key);
         if (!command.isEmpty() && command.get(0).isBlank()) {
-            throw receive.bad(key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
+            throw receive.invalid(
+                    key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
         }
         return command;
     }

@@ -15,36 +15,36 @@ import org.slf4j.LoggerFactory;
 final class HookThreads {
     private static final Logger LOG = LoggerFactory.getLogger(HookThreads.class);
     /** Concurrent hooks of transfers, each for a different name. */
-    private static final int RUNS_MAX = 4;
+    private static final int TRANSFER_RUNS_MAX = 4;
     /** Concurrent programs of deployments. */
-    private static final int DEPLOYED_RUNS_MAX = 1024;
+    private static final int DEPLOYMENT_RUNS_MAX = 1024;
 
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     /** Longer than it takes to kill a program that ignores SIGTERM. */
-    private static final Duration STOP_TIME = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final ThreadPoolExecutor scheduler;
-    private final ThreadPoolExecutor runs;
-    private final ThreadPoolExecutor deployedRuns;
+    private final ThreadPoolExecutor transferPool;
+    private final ThreadPoolExecutor deploymentPool;
 
     HookThreads(String node) {
         this.scheduler = pool(1, "banyan-" + node + "-hooks");
-        this.runs = pool(RUNS_MAX, "banyan-" + node + "-hook");
-        this.deployedRuns = new ThreadPoolExecutor(
+        this.transferPool = pool(TRANSFER_RUNS_MAX, "banyan-" + node + "-hook");
+        this.deploymentPool = new ThreadPoolExecutor(
                 0,
-                DEPLOYED_RUNS_MAX,
-                2 * IDLE.toSeconds(),
+                DEPLOYMENT_RUNS_MAX,
+                2 * IDLE_TIMEOUT.toSeconds(),
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                runs.getThreadFactory(),
-                (task, full) -> runs.execute(task));
+                transferPool.getThreadFactory(),
+                (task, full) -> transferPool.execute(task));
     }
 
     private static ThreadPoolExecutor pool(int count, String name) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 count,
                 count,
-                IDLE.toSeconds(),
+                IDLE_TIMEOUT.toSeconds(),
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 task -> LibraryThreads.daemon(name, task),
@@ -55,31 +55,31 @@ final class HookThreads {
     }
 
     /** Runs a task on the scheduler thread, in order of submission. */
-    void schedule(Runnable task) {
+    void runOnScheduler(Runnable task) {
         scheduler.execute(task);
     }
 
     Executor forTransfers() {
-        return runs;
+        return transferPool;
     }
 
     /** Separate from {@link #forTransfers}, so that hanging hooks delay no health check or rollback. */
     Executor forDeployments() {
-        return deployedRuns;
+        return deploymentPool;
     }
 
     /** Waits for the submitted tasks. The scheduler ends last, because it records the results of the others. */
     void stop() {
-        end(runs);
-        end(deployedRuns);
-        end(scheduler);
+        shutDownAndWait(transferPool);
+        shutDownAndWait(deploymentPool);
+        shutDownAndWait(scheduler);
     }
 
-    private static void end(ThreadPoolExecutor threads) {
+    private static void shutDownAndWait(ThreadPoolExecutor threads) {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("hooks did not stop within {}", Durations.text(STOP_TIME));
+            if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("hooks did not stop within {}", Durations.format(STOP_TIMEOUT));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

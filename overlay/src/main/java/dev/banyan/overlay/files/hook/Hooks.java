@@ -25,9 +25,9 @@ public final class Hooks implements AutoCloseable {
     private final HookThreads threads;
     private final HookLauncher launcher;
     private final HookQueue queue;
-    private final DeploymentPrograms programs;
+    private final DeploymentPrograms deploymentPrograms;
     /** Prepared runs that await {@link #run} or {@link #forget}, oldest first; one per running transfer. Confined to the scheduler thread. */
-    private final List<PendingRun> unreported = new ArrayList<>();
+    private final List<PendingRun> preparedRuns = new ArrayList<>();
 
     /** A pending run for content that is about to be committed; see {@link Hooks#prepare}. */
     public static final class PendingRun {
@@ -45,19 +45,19 @@ public final class Hooks implements AutoCloseable {
      *
      * @param directory stores the records of runs; created on demand
      * @param node the node's name, for thread names
-     * @param succeeded receives the name and version of a directory for which the hook has succeeded, perhaps repeatedly; may block
+     * @param successListener receives the name and version of a directory for which the hook has succeeded, perhaps repeatedly; may block
      */
-    public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> succeeded) {
+    public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> successListener) {
         this.settings = settings;
         this.records = new HookRecords(directory);
         this.threads = new HookThreads(node);
         this.launcher = new HookLauncher(settings.timeout());
-        this.queue = new HookQueue(settings, records, threads, launcher, succeeded);
-        this.programs = new DeploymentPrograms(records, threads, launcher);
+        this.queue = new HookQueue(settings, records, threads, launcher, successListener);
+        this.deploymentPrograms = new DeploymentPrograms(records, threads, launcher);
     }
 
-    public DeploymentPrograms programs() {
-        return programs;
+    public DeploymentPrograms deploymentPrograms() {
+        return deploymentPrograms;
     }
 
     /** Resumes the runs that were pending when the node last stopped. Blocking. Call once, before any content arrives. */
@@ -65,20 +65,20 @@ public final class Hooks implements AutoCloseable {
         // List now: a listing on the scheduler thread could include the record of content that is being committed, and
         // run or drop its hook.
         List<HookRecord> stored = records.all();
-        threads.schedule(() -> queue.resume(stored));
+        threads.runOnScheduler(() -> queue.resume(stored));
     }
 
-    public boolean areStartedBy(TransferHeader header) {
-        return header.kind().runsHooks() && areStartedBy(header.source().name());
+    public boolean isEnabledFor(TransferHeader header) {
+        return header.kind().runsHooks() && isEnabledFor(header.source().name());
     }
 
     /** Whether this node has a hook, but the source of the transfer may not start it. */
-    public boolean areSkippedBy(TransferHeader header) {
-        return header.kind().runsHooks() && !settings.command().isEmpty() && !areStartedBy(header);
+    public boolean isSkippedFor(TransferHeader header) {
+        return header.kind().runsHooks() && !settings.command().isEmpty() && !isEnabledFor(header);
     }
 
-    public boolean areStartedBy(String sender) {
-        return settings.isStartedBy(sender);
+    public boolean isEnabledFor(String sender) {
+        return settings.isEnabledFor(sender);
     }
 
     /**
@@ -94,15 +94,15 @@ public final class Hooks implements AutoCloseable {
         try {
             HookRecord record = HookRecord.pending(
                     header.id().toString(), header.source().name(), target, staged, version, wasThere);
-            Optional<HookRecord> known = recorded(record);
+            Optional<HookRecord> known = findStoredRecord(record);
             if (known.isEmpty()) {
                 records.write(record);
             }
             PendingRun pending = new PendingRun(known.orElse(record));
-            threads.schedule(() -> {
-                unreported.removeIf(other -> other.record.transfer().equals(record.transfer())
+            threads.runOnScheduler(() -> {
+                preparedRuns.removeIf(other -> other.record.transfer().equals(record.transfer())
                         && other.record.target().equals(record.target()));
-                unreported.add(pending);
+                preparedRuns.add(pending);
             });
             return pending;
         } catch (IOException e) {
@@ -110,7 +110,7 @@ public final class Hooks implements AutoCloseable {
         }
     }
 
-    private Optional<HookRecord> recorded(HookRecord record) {
+    private Optional<HookRecord> findStoredRecord(HookRecord record) {
         return records.find(record.target(), record.transfer()).filter(earlier -> earlier.inode() == record.inode());
     }
 
@@ -124,18 +124,23 @@ public final class Hooks implements AutoCloseable {
     public void runDeployed(String run, Invocation invocation, Path content, Consumer<HookRun> listener)
             throws IOException {
         HookRecord record = HookRecord.pending(
-                HookRecord.DEPLOYMENT + run, invocation.source, invocation.target, content, invocation.version, false);
-        Job job = new Job(recorded(record).orElse(record), listener, Optional.of(invocation));
-        threads.schedule(() -> queue.submit(job));
+                HookRecord.DEPLOYMENT_PREFIX + run,
+                invocation.source,
+                invocation.target,
+                content,
+                invocation.version,
+                false);
+        Job job = new Job(findStoredRecord(record).orElse(record), listener, Optional.of(invocation));
+        threads.runOnScheduler(() -> queue.submit(job));
     }
 
     /** Discards a pending run whose content was not committed. */
     public void forget(PendingRun pending) {
-        threads.schedule(() -> drop(pending));
+        threads.runOnScheduler(() -> drop(pending));
     }
 
     private void drop(PendingRun pending) {
-        unreported.remove(pending);
+        preparedRuns.remove(pending);
         records.remove(pending.record);
     }
 
@@ -145,14 +150,14 @@ public final class Hooks implements AutoCloseable {
      * @param listener receives the result on the scheduler thread; must not block
      */
     public void run(PendingRun pending, Consumer<HookRun> listener) {
-        threads.schedule(() -> committed(pending, listener));
+        threads.runOnScheduler(() -> enqueue(pending, listener));
     }
 
     /** As {@link #run} if the content was committed, and otherwise as {@link #forget}. While the node stops, the run stays pending. */
     public void runIfCommitted(PendingRun pending, Consumer<HookRun> listener) {
-        threads.schedule(() -> {
-            if (pending.record.hasSameInode()) {
-                committed(pending, listener);
+        threads.runOnScheduler(() -> {
+            if (pending.record.targetHasSameInode()) {
+                enqueue(pending, listener);
             } else {
                 drop(pending);
             }
@@ -160,14 +165,14 @@ public final class Hooks implements AutoCloseable {
     }
 
     /** Queues a run, unless a later transfer has overtaken it. Inodes cannot show that: equal content keeps its inode, and inodes are reused. */
-    private void committed(PendingRun pending, Consumer<HookRun> listener) {
-        unreported.subList(0, Math.max(0, unreported.indexOf(pending))).stream()
+    private void enqueue(PendingRun pending, Consumer<HookRun> listener) {
+        preparedRuns.subList(0, Math.max(0, preparedRuns.indexOf(pending))).stream()
                 .filter(earlier -> earlier.record.target().equals(pending.record.target()))
                 .forEach(earlier -> earlier.overtaken = true);
-        unreported.remove(pending);
+        preparedRuns.remove(pending);
         Job job = new Job(pending.record, listener);
         if (pending.overtaken) {
-            queue.skip(job);
+            queue.failAsSuperseded(job);
         } else {
             queue.submit(job);
         }
@@ -179,8 +184,8 @@ public final class Hooks implements AutoCloseable {
      * @param last the state to report if the run has no record
      * @param listener as for {@link #run}
      */
-    public void report(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
-        threads.schedule(() -> queue.report(target, transfer, last, listener));
+    public void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
+        threads.runOnScheduler(() -> queue.reportEarlierRun(target, transfer, last, listener));
     }
 
     /** Terminates the running hooks, which stay pending. Blocks for several seconds at most. */

@@ -31,7 +31,7 @@ public final class Invocation {
     private final AtomicBoolean cancelled;
     private volatile List<String> output = List.of();
 
-    /** A run of the configured hook; {@link #of} names another program. */
+    /** A run of the configured hook; {@link #withProgram} names another program. */
     public Invocation(String source, Path target, String version, Map<String, String> variables) {
         this(source, target, version, variables, new Program(List.of(), Optional.empty()), new AtomicBoolean());
     }
@@ -52,7 +52,7 @@ public final class Invocation {
     }
 
     /** Returns a copy that runs {@code program}. Cancelling either invocation cancels both. */
-    public Invocation of(Program program) {
+    public Invocation withProgram(Program program) {
         return new Invocation(source, target, version, variables, program, cancelled);
     }
 
@@ -61,7 +61,7 @@ public final class Invocation {
         return output;
     }
 
-    void ended(List<String> lines) {
+    void setOutput(List<String> lines) {
         output = lines;
     }
 

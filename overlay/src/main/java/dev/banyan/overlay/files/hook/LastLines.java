@@ -11,26 +11,26 @@ final class LastLines {
     /** ANSI escape sequences, which many programs write even to a pipe. */
     private static final Pattern TERMINAL_CONTROL = Pattern.compile("\u001B\\[[0-?]*[ -/]*[@-~]");
 
-    private byte[] end = new byte[0];
-    private boolean isCut;
+    private byte[] tail = new byte[0];
+    private boolean isTruncated;
 
     void add(byte[] bytes, int length) {
-        int kept = Math.min(end.length, Math.max(0, BYTES_MAX - length));
+        int kept = Math.min(tail.length, Math.max(0, BYTES_MAX - length));
         int added = Math.min(length, BYTES_MAX);
-        isCut |= kept < end.length || added < length;
-        byte[] next = Arrays.copyOf(Arrays.copyOfRange(end, end.length - kept, end.length), kept + added);
+        isTruncated |= kept < tail.length || added < length;
+        byte[] next = Arrays.copyOf(Arrays.copyOfRange(tail, tail.length - kept, tail.length), kept + added);
         System.arraycopy(bytes, length - added, next, kept, added);
-        end = next;
+        tail = next;
     }
 
     /** Returns the non-empty lines. Invalid UTF-8 becomes the replacement character. */
     List<String> lines() {
         String text = TERMINAL_CONTROL
-                .matcher(new String(end, StandardCharsets.UTF_8))
+                .matcher(new String(tail, StandardCharsets.UTF_8))
                 .replaceAll("");
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         // The first line is truncated; it is kept only if there is no other.
-        return isCut && lines.size() > 1 ? lines.subList(1, lines.size()) : lines;
+        return isTruncated && lines.size() > 1 ? lines.subList(1, lines.size()) : lines;
     }
 }

@@ -17,9 +17,9 @@ import java.nio.file.Path;
  * @param isNamesake whether it is stored under exactly the same name as the new version
  */
 record Base(String id, boolean isNamesake, Opener opener) {
-    private static final int SAMPLES = 16;
+    private static final int SAMPLE_COUNT = 16;
     private static final int SAMPLE_BYTES = 4096;
-    private static final int DIGITS = 32;
+    private static final int FINGERPRINT_HEX_DIGITS = 32;
 
     /** Opens the content, which the caller closes. Blocks. */
     @FunctionalInterface
@@ -28,7 +28,7 @@ record Base(String id, boolean isNamesake, Opener opener) {
     }
 
     /** Reads a file without verifying it; what a patch restores is verified instead. */
-    static Opener file(Path path) {
+    static Opener fileOpener(Path path) {
         return () -> SourceFile.open(path, FileOpener.SYSTEM);
     }
 
@@ -38,12 +38,12 @@ record Base(String id, boolean isNamesake, Opener opener) {
      */
     static String fingerprint(SourceContent content) throws StoreException {
         int length = (int) Math.min(SAMPLE_BYTES, content.sizeBytes());
-        byte[] samples = new byte[SAMPLES * length];
+        byte[] samples = new byte[SAMPLE_COUNT * length];
         ByteBuf into = Unpooled.wrappedBuffer(samples).clear();
-        for (int sample = 0; sample < SAMPLES && length > 0; sample++) {
-            content.read((content.sizeBytes() - length) * sample / (SAMPLES - 1), length, into);
+        for (int sample = 0; sample < SAMPLE_COUNT && length > 0; sample++) {
+            content.read((content.sizeBytes() - length) * sample / (SAMPLE_COUNT - 1), length, into);
         }
         return content.sizeBytes() + "-"
-                + Sha256.of(samples).substring(Sha256.PREFIX.length()).substring(0, DIGITS);
+                + Sha256.prefixedHex(samples).substring(Sha256.PREFIX.length()).substring(0, FINGERPRINT_HEX_DIGITS);
     }
 }

@@ -23,7 +23,7 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
     static final int BASES_MAX = 4;
 
     /** How often a source repeats its offer while members wait for it. */
-    static final Duration HEARTBEAT = Duration.ofSeconds(4);
+    static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(4);
 
     /**
      * One possible patch.
@@ -36,7 +36,7 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
             if (!OriginFetch.requireKey(key).startsWith(PatchHandler.KEY_PREFIX)) {
                 throw new IllegalArgumentException("an offer names a patch of an unknown format");
             }
-            refusal = refusal.isEmpty() ? "" : UntrustedText.reason(refusal);
+            refusal = refusal.isEmpty() ? "" : UntrustedText.sanitiseReason(refusal);
         }
     }
 
@@ -66,13 +66,13 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
         return choices.stream().map(Choice::key).toList();
     }
 
-    Offer with(List<Choice> others) {
+    Offer withChoices(List<Choice> others) {
         return new Offer(transfer, name, target, source, others);
     }
 
     /** Returns a copy in which the patch with this key is refused. */
-    Offer refusing(String key, String reason) {
-        return with(choices.stream()
+    Offer withRefusal(String key, String reason) {
+        return withChoices(choices.stream()
                 .map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice)
                 .toList());
     }

@@ -18,45 +18,45 @@ import java.util.function.Consumer;
  *
  * @param decline receives the reason why no offer will come
  */
-record OfferRequest(Patches.Wiring wiring, HeardOffers offers, TransferHeader header, Consumer<String> decline) {
+record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader header, Consumer<String> decline) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** A query passes through the whole tree, so members ask at random times, and the first request makes the source send its offer to all. */
-    private static final int SPREAD_MILLIS_PER_MEMBER = 10;
+    private static final int JITTER_MILLIS_PER_MEMBER = 10;
 
-    private static final int SPREAD_MILLIS_MAX = 5000;
+    private static final int JITTER_MILLIS_MAX = 5000;
 
-    void start(Bases stored) {
+    void start(BaseFinder baseFinder) {
         // The source's conditions are unknown, so this node's own link conditions decide whether it should obtain a
         // base.
         PatchPolicy.Source assumed = new PatchPolicy.Source(
                 false, group().host().isOnLoopback(), group().host().links().upLimitBitsPerSecond());
-        Optional<String> objection = header.isOpen() ? offers.objection(header.id(), assumed) : Optional.empty();
+        Optional<String> objection = header.isOpen() ? offers.reasonToDecline(header.id(), assumed) : Optional.empty();
         if (objection.isPresent()) {
             decline.accept(objection.get());
             return;
         }
-        var unused = PatchResources.run(
-                        wiring.resources().finder,
+        var unused = PatchResources.callAsync(
+                        wiring.resources().baseSearchExecutor,
                         () -> header.isOpen()
-                                ? wiring.downloads().get().basesOf(header)
-                                : stored.named(header.fileName()).stream()
+                                ? wiring.downloads().get().earlierVersionsOf(header)
+                                : baseFinder.findReceivedOrSent(header.fileName()).stream()
                                         .map(Base::id)
                                         .toList())
                 .exceptionally(failure -> List.of())
-                .thenAccept(bases -> group().later(() ->
-                        schedule(bases.stream().limit(Offer.BASES_MAX).toList())));
+                .thenAccept(bases -> group().runOnLoop(() -> askAfterRandomDelay(
+                        bases.stream().limit(Offer.BASES_MAX).toList())));
     }
 
-    private void schedule(List<String> bases) {
+    private void askAfterRandomDelay(List<String> bases) {
         if (bases.isEmpty()) {
-            decline.accept(HeardOffers.NO_BASE);
+            decline.accept(ReceivedOffers.NO_BASE_REASON);
             return;
         }
         int spread = Math.min(
-                SPREAD_MILLIS_MAX,
-                SPREAD_MILLIS_PER_MEMBER * wiring.sites().get().size());
-        group().later(Duration.ofMillis(ThreadLocalRandom.current().nextInt(spread + 1)), () -> {
+                JITTER_MILLIS_MAX,
+                JITTER_MILLIS_PER_MEMBER * wiring.sites().get().size());
+        group().runOnLoop(Duration.ofMillis(ThreadLocalRandom.current().nextInt(spread + 1)), () -> {
             if (offers.of(header.id()).isEmpty()) {
                 ask(new FieldWriter().text(header.id().toString()).texts(bases).toBytes());
             }
@@ -68,20 +68,20 @@ record OfferRequest(Patches.Wiring wiring, HeardOffers offers, TransferHeader he
         try {
             wiring.queries()
                     .poll(
-                            Patches.REPEAT,
+                            Patches.REPEAT_OFFER_TOPIC,
                             bytesMax -> query,
                             TIMEOUT,
                             Optional.of(header.source().name()),
                             response -> exists.set(response.value()
                                     .filter(value -> value.bytes().length > 0)
                                     .isPresent()))
-                    .thenRun(() -> group().later(() -> {
+                    .thenRun(() -> group().runOnLoop(() -> {
                         if (!exists.get() && offers.of(header.id()).isEmpty()) {
-                            decline.accept(PatchReceiver.NO_OFFER);
+                            decline.accept(PatchReceiver.NO_OFFER_REASON);
                         }
                     }));
         } catch (OverlayException e) {
-            decline.accept(PatchReceiver.NO_OFFER);
+            decline.accept(PatchReceiver.NO_OFFER_REASON);
         }
     }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class PatchMaker {
     private static final Logger LOG = LoggerFactory.getLogger(PatchMaker.class);
     private static final int JOBS_MAX = 512;
-    private static final int NAME_CHARS_MAX = 50;
+    private static final int DISPLAY_NAME_CHARS_MAX = 50;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** The delay before an offer is repeated, so that members that join together share one repetition. */
@@ -48,16 +48,16 @@ final class PatchMaker {
         private final Optional<SourceContent> content;
 
         /** Completes when this node has the whole new version. */
-        final CompletableFuture<Void> complete = new CompletableFuture<>();
+        final CompletableFuture<Void> targetAvailable = new CompletableFuture<>();
         /** Completes when a member has chosen a patch. */
-        final CompletableFuture<Void> chosen = new CompletableFuture<>();
+        final CompletableFuture<Void> patchChosen = new CompletableFuture<>();
         /** The keys of the patches that members have chosen. */
-        private final Set<String> wanted = new HashSet<>();
+        private final Set<String> wantedPatchKeys = new HashSet<>();
 
         private Offer offer;
         private List<Base> bases;
         private long limitBitsPerSecond;
-        private int makingCount;
+        private int patchesInProgress;
         private boolean isRepeatScheduled;
         private volatile boolean over;
 
@@ -81,48 +81,49 @@ final class PatchMaker {
     /** Kept because each call of {@code toCompletableFuture} would retain memory until the group ends. */
     private final CompletableFuture<?> groupEnded;
 
-    private final Bases stored;
+    private final BaseFinder baseFinder;
     private final Map<TransferId, Job> jobs = new LinkedHashMap<>();
     /** This node's transfers of patches, by key. The coordinator bounds their number. */
-    private final Map<String, TransferId> offered = new ConcurrentHashMap<>();
+    private final Map<String, TransferId> patchTransfers = new ConcurrentHashMap<>();
 
     /** The keys of the bases that patches wait for, once for each patch. */
     private final Queue<String> awaitedBases = new ConcurrentLinkedQueue<>();
 
-    PatchMaker(Patches.Wiring wiring, Bases stored) {
+    PatchMaker(Patches.Wiring wiring, BaseFinder baseFinder) {
         this.wiring = wiring;
         this.group = wiring.transfers().group();
         this.groupEnded = group.ended().toCompletableFuture();
-        this.stored = stored;
+        this.baseFinder = baseFinder;
     }
 
     /** Sends the first offer. If the caller then announces the transfer, every member receives the offer first. Any thread. */
     void begin(Job job) {
         Offer first = job.offer;
-        group.later(() -> {
+        group.runOnLoop(() -> {
             jobs.put(job.header.id(), job);
             if (jobs.size() > JOBS_MAX) {
-                ended(jobs.keySet().iterator().next());
+                onTransferEnded(jobs.keySet().iterator().next());
             }
         });
-        send(job, first);
+        sendOffer(job, first);
     }
 
-    private void send(Job job, Offer offer) {
+    private void sendOffer(Job job, Offer offer) {
         if (isOver(job) || offer.choices().isEmpty()) {
             return;
         }
         try {
             wiring.queries()
                     .poll(
-                            Patches.OFFER,
+                            Patches.OFFER_TOPIC,
                             bytesMax -> offer.encode(),
                             RESPONSE_TIMEOUT,
                             Optional.empty(),
                             response -> response.value()
                                     .map(Value::bytes)
                                     .filter(index -> index.length == 1)
-                                    .ifPresent(index -> group.later(() -> chosen(job, response.member(), index[0]))));
+                                    .ifPresent(index ->
+                                            group.runOnLoop(() -> patchChosen(job, response.member(), index[0]))));
         } catch (OverlayException e) {
             LOG.debug("cannot offer patches for {}", job.header.id(), e);
         }
@@ -137,7 +138,7 @@ final class PatchMaker {
      *
      * @param proposed the cache keys of that member's bases, which are offered if this node has no base
      */
-    boolean repeat(TransferId id, List<String> proposed) {
+    boolean repeatOffer(TransferId id, List<String> proposed) {
         Job job = jobs.get(id);
         if (job == null) {
             return false;
@@ -145,51 +146,51 @@ final class PatchMaker {
         if (job.bases.isEmpty()) {
             job.bases = proposed.stream()
                     .map(OriginFetch::requireKey)
-                    .map(stored::entry)
+                    .map(baseFinder::forCacheKey)
                     .toList();
-            job.offer = job.offer.with(choices(job.header, job.bases));
+            job.offer = job.offer.withChoices(choices(job.header, job.bases));
         }
         if (!job.isRepeatScheduled) {
             job.isRepeatScheduled = true;
-            group.later(REPEAT_DELAY, () -> {
+            group.runOnLoop(REPEAT_DELAY, () -> {
                 job.isRepeatScheduled = false;
-                send(job, job.offer);
+                sendOffer(job, job.offer);
             });
         }
         return !job.bases.isEmpty();
     }
 
-    private void chosen(Job job, String member, int index) {
+    private void patchChosen(Job job, String member, int index) {
         if (job.over
                 || index < 0
                 || index >= job.bases.size()
-                || !(job.header.isOpen() || job.header.recipients().include(member))) {
+                || !(job.header.isOpen() || job.header.recipients().includes(member))) {
             return;
         }
-        job.chosen.complete(null);
+        job.patchChosen.complete(null);
         String key = job.offer.choices().get(index).key();
-        if (!job.wanted.add(key) || offered.containsKey(key)) {
+        if (!job.wantedPatchKeys.add(key) || patchTransfers.containsKey(key)) {
             return;
         }
-        if (job.makingCount++ == 0) {
+        if (job.patchesInProgress++ == 0) {
             scheduleHeartbeat(job);
         }
         Base base = job.bases.get(index);
-        CompletionStage<?> baseIsHere = job.header.isOpen() ? obtain(base.id()) : job.complete;
+        CompletionStage<?> baseIsHere = job.header.isOpen() ? fetchBase(base.id()) : job.targetAvailable;
         var unused = baseIsHere
-                .thenCompose(ready -> job.complete)
-                .thenCompose(ready -> PatchResources.run(
-                        wiring.resources().encoder.apply(job.header.fileBytes()), () -> encode(job, base)))
+                .thenCompose(ready -> job.targetAvailable)
+                .thenCompose(ready -> PatchResources.callAsync(
+                        wiring.resources().encoderForSize.apply(job.header.fileBytes()), () -> encode(job, base)))
                 .whenComplete((patch, failure) -> {
                     if (failure != null) {
-                        group.later(() -> failed(job, key, failure));
-                    } else if (!group.later(() -> made(job, key, patch))) {
-                        patch.ifPresent(wiring.transfers().factory()::abandon);
+                        group.runOnLoop(() -> onEncodingFailed(job, key, failure));
+                    } else if (!group.runOnLoop(() -> onEncoded(job, key, patch))) {
+                        patch.ifPresent(wiring.transfers().factory()::closeUnsent);
                     }
                 });
     }
 
-    private CompletionStage<?> obtain(String base) {
+    private CompletionStage<?> fetchBase(String base) {
         awaitedBases.add(base);
         return wiring.downloads().get().ensureCached(base).whenComplete((cached, failure) -> awaitedBases.remove(base));
     }
@@ -200,9 +201,9 @@ final class PatchMaker {
     }
 
     private void scheduleHeartbeat(Job job) {
-        group.later(Offer.HEARTBEAT, () -> {
-            if (job.makingCount > 0 && !isOver(job)) {
-                send(job, job.offer);
+        group.runOnLoop(Offer.HEARTBEAT_INTERVAL, () -> {
+            if (job.patchesInProgress > 0 && !isOver(job)) {
+                sendOffer(job, job.offer);
                 scheduleHeartbeat(job);
             }
         });
@@ -210,31 +211,32 @@ final class PatchMaker {
 
     /** On the encoder's thread. */
     private Optional<SourceContent> encode(Job job, Base base) throws IOException {
-        PatchFiles files = new PatchFiles(wiring.resources(), () -> isOver(job));
+        PatchCodecRunner files = new PatchCodecRunner(wiring.resources(), () -> isOver(job));
         if (job.content.isPresent()) {
             return files.encode(base, job.content.get());
         }
-        try (SourceContent target = stored.entry(job.header.kind().cacheKey().orElseThrow())
+        try (SourceContent target = baseFinder
+                .forCacheKey(job.header.kind().cacheKey().orElseThrow())
                 .opener()
                 .open()) {
             return files.encode(base, target);
         }
     }
 
-    private void failed(Job job, String key, Throwable failure) {
-        job.makingCount--;
+    private void onEncodingFailed(Job job, String key, Throwable failure) {
+        job.patchesInProgress--;
         if (!isOver(job)) {
             LOG.warn("sending {} without a patch: {}", job.header.fileName(), failure.getMessage());
             refuse(job, key, "the source could not make it; see its log");
         }
     }
 
-    private void made(Job job, String key, Optional<SourceContent> patch) {
-        job.makingCount--;
+    private void onEncoded(Job job, String key, Optional<SourceContent> patch) {
+        job.patchesInProgress--;
         if (patch.isEmpty()) {
             refuse(job, key, "the versions differ too much");
-        } else if (job.over || offered.containsKey(key)) {
-            wiring.transfers().factory().abandon(patch.get());
+        } else if (job.over || patchTransfers.containsKey(key)) {
+            wiring.transfers().factory().closeUnsent(patch.get());
         } else {
             announce(job, key, patch.get());
         }
@@ -244,7 +246,7 @@ final class PatchMaker {
         TransferWiring transfers = wiring.transfers();
         long bytes = patch.sizeBytes();
         TransferHeader header = transfers.downloadHeader(
-                "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX),
+                "patch for " + UntrustedText.abbreviate(job.header.fileName(), DISPLAY_NAME_CHARS_MAX),
                 bytes,
                 1,
                 RecipientSet.ALL,
@@ -254,54 +256,55 @@ final class PatchMaker {
                 bytes,
                 job.header.fileBytes(),
                 job.header.fileName());
-        offered.put(key, header.id());
+        patchTransfers.put(key, header.id());
         wiring.announcer()
                 .send(
                         new GroupTransfers.Sending(patch, new OutgoingTransfer(header, transfers)),
                         Optional.empty(),
                         job.limitBitsPerSecond);
-        transfers.tell((coordinator, now) -> coordinator.fetched(now, key));
+        transfers.tellCoordinator((coordinator, now) -> coordinator.downloadCompleted(now, key));
     }
 
     private void refuse(Job job, String key, String reason) {
-        job.offer = job.offer.refusing(key, reason);
-        send(job, job.offer);
+        job.offer = job.offer.withRefusal(key, reason);
+        sendOffer(job, job.offer);
     }
 
     /** Applies a transfer's new rate limit to its patches. */
-    void limited(TransferId id, long bitsPerSecond) {
+    void setRateLimit(TransferId id, long bitsPerSecond) {
         Job job = jobs.get(id);
         if (job != null) {
             job.limitBitsPerSecond = bitsPerSecond;
-            job.wanted.stream()
-                    .flatMap(key -> Stream.ofNullable(offered.get(key)))
+            job.wantedPatchKeys.stream()
+                    .flatMap(key -> Stream.ofNullable(patchTransfers.get(key)))
                     .forEach(patch -> wiring.transfers()
-                            .tell((coordinator, now) -> coordinator.limit(now, patch, bitsPerSecond)));
+                            .tellCoordinator(
+                                    (coordinator, now) -> coordinator.setRateLimit(now, patch, bitsPerSecond)));
         }
     }
 
     /** Called when the content of this node's download is complete in the cache. */
-    void downloaded(TransferId id) {
-        Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
+    void onDownloadCached(TransferId id) {
+        Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.targetAvailable.complete(null));
     }
 
     /** Called when a transfer ends, whether it carried a new version, a patch or unrelated content. */
-    void ended(TransferId id) {
+    void onTransferEnded(TransferId id) {
         Job job = jobs.remove(id);
         if (job != null) {
             job.over = true;
             if (!isReusable(job.header)) {
-                job.wanted.stream()
-                        .flatMap(key -> Stream.ofNullable(offered.remove(key)))
-                        .forEach(patch ->
-                                wiring.transfers().tell((coordinator, now) -> coordinator.end(now, patch, "finished")));
+                job.wantedPatchKeys.stream()
+                        .flatMap(key -> Stream.ofNullable(patchTransfers.remove(key)))
+                        .forEach(patch -> wiring.transfers()
+                                .tellCoordinator((coordinator, now) -> coordinator.end(now, patch, "finished")));
             }
         }
-        offered.forEach((key, patch) -> {
+        patchTransfers.forEach((key, patch) -> {
             if (patch.equals(id)) {
-                offered.remove(key);
+                patchTransfers.remove(key);
                 jobs.values().stream()
-                        .filter(other -> other.wanted.contains(key))
+                        .filter(other -> other.wantedPatchKeys.contains(key))
                         .forEach(other -> refuse(other, key, "the source no longer offers it"));
             }
         });
@@ -315,7 +318,8 @@ final class PatchMaker {
     }
 
     private static String keyOf(TransferHeader header, Base base) {
-        String target = isReusable(header) ? header.fileKey() : header.id().toString();
+        String target =
+                isReusable(header) ? header.partialCopyKey() : header.id().toString();
         return PatchHandler.KEY_PREFIX + Sha256.hex(header.source() + " " + target + " " + base.id());
     }
 

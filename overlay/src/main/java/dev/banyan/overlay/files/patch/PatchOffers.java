@@ -24,38 +24,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds earlier versions of content that this node is about to send, and has {@link PatchMaker} offer patches from them. Any thread. */
-record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implements PatchHandler.Offers {
+record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
 
     @Override
     public boolean hasSent(String name) {
-        return !stored.sent(name).isEmpty();
+        return !stored.findSent(name).isEmpty();
     }
 
     @Override
     public Optional<SourceContent> lastSent(String name) throws IOException {
-        List<Base> sent = stored.sent(name);
+        List<Base> sent = stored.findSent(name);
         return sent.isEmpty()
                 ? Optional.empty()
                 : Optional.of(sent.get(0).opener().open());
     }
 
     @Override
-    public void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {
+    public void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {
         TransferHeader header = transfer.header();
         String name = header.fileName();
         fingerprint(header, content).ifPresent(target -> {
-            List<Base> bases = new ArrayList<>(stored.sent(name));
+            List<Base> bases = new ArrayList<>(stored.findSent(name));
             // Another node may have sent the last version.
-            List<Base> received = received(name, target);
+            List<Base> received = otherReceivedVersions(name, target);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
-            transfer.onRetention(
-                    () -> wiring.resources().sent.ifPresent(versions -> versions.retain(name, target, content)));
-            offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
+            transfer.onRetention(() ->
+                    wiring.resources().sentVersions.ifPresent(versions -> versions.retain(name, target, content)));
+            offer(new NewVersion(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
                     .ifPresent(job -> {
-                        var unused = job.chosen.thenRun(transfer::retain);
+                        var unused = job.patchChosen.thenRun(transfer::retain);
                     });
-            retainIfSlow(transfer, describeSelf(limitBitsPerSecond));
+            retainIfSlow(transfer, ownSourceConditions(limitBitsPerSecond));
         });
     }
 
@@ -64,11 +64,11 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
         TransferHeader header = transfer.header();
         Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
         GroupContext group = wiring.transfers().group();
-        group.later(() -> {
+        group.runOnLoop(() -> {
             if (delay.isZero() || crossesSites(header)) {
                 transfer.retain();
             } else {
-                group.later(delay, () -> {
+                group.runOnLoop(delay, () -> {
                     TransferProgress progress = transfer.progressNow();
                     if (!progress.done() && progress.verified() + progress.failed() < Math.max(1, progress.members())) {
                         transfer.retain();
@@ -83,37 +83,38 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
         String own = siteOf.getOrDefault(header.source().name(), "");
         return siteOf.entrySet().stream()
                 .anyMatch(member ->
-                        !member.getValue().equals(own) && header.recipients().include(member.getKey()));
+                        !member.getValue().equals(own) && header.recipients().includes(member.getKey()));
     }
 
-    private List<Base> received(String name, String target) {
-        return stored.received(name).stream()
+    private List<Base> otherReceivedVersions(String name, String target) {
+        return stored.findReceived(name).stream()
                 .filter(base -> !base.id().equals(target))
                 .toList();
     }
 
     @Override
-    public void supplying(TransferHeader header, SourceContent content, Path name) {
+    public void offerForSupply(TransferHeader header, SourceContent content, Path name) {
         fingerprint(header, content)
                 .ifPresent(target -> offer(
-                        new Subject(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
-                        Bases.at(name).stream().filter(base -> !base.id().equals(target)),
+                        new NewVersion(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
+                        BaseFinder.findAt(name).stream()
+                                .filter(base -> !base.id().equals(target)),
                         0));
     }
 
     @Override
-    public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
+    public void offerForDownload(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
         if (wiring.resources().mode != PatchMode.NEVER) {
             offer(
-                    new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
-                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()),
+                    new NewVersion(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
+                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.findCached(key).stream()),
                     limitBitsPerSecond);
         }
     }
 
     @Override
     public void withdraw(TransferId id) {
-        wiring.transfers().group().later(() -> maker.ended(id));
+        wiring.transfers().group().runOnLoop(() -> maker.onTransferEnded(id));
     }
 
     /** Returns the content's {@link Base#fingerprint}; empty if the transfer gets no patches. */
@@ -132,9 +133,9 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
     }
 
     /** The new version, with the fields of its {@link Offer}. */
-    private record Subject(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
+    private record NewVersion(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
 
-    private Optional<PatchMaker.Job> offer(Subject subject, Stream<Base> candidates, long limitBitsPerSecond) {
+    private Optional<PatchMaker.Job> offer(NewVersion subject, Stream<Base> candidates, long limitBitsPerSecond) {
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
@@ -148,17 +149,17 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
                 header.id(),
                 subject.name(),
                 subject.target(),
-                describeSelf(limitBitsPerSecond),
+                ownSourceConditions(limitBitsPerSecond),
                 PatchMaker.choices(header, bases));
         PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
-        if (subject.content().isPresent() || stored.cached(subject.target()).isPresent()) {
-            job.complete.complete(null);
+        if (subject.content().isPresent() || stored.findCached(subject.target()).isPresent()) {
+            job.targetAvailable.complete(null);
         }
         maker.begin(job);
         return Optional.of(job);
     }
 
-    private PatchPolicy.Source describeSelf(long transferLimit) {
+    private PatchPolicy.Source ownSourceConditions(long transferLimit) {
         GroupHost host = wiring.transfers().group().host();
         long limit = LongStream.of(
                         transferLimit,

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /** Decides whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
 final class PatchPolicy {
-    static final String DISABLED = "banyan.bulk.patch is never";
+    static final String DISABLED_REASON = "banyan.bulk.patch is never";
 
     /** The approximate rate at which an image layer is diffed and then restored. A faster link gains nothing from a patch. */
     static final long FAST_BITS_PER_SECOND = 400_000_000;
@@ -37,7 +37,7 @@ final class PatchPolicy {
     }
 
     /** Records a measured download rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
-    void measured(long nowNanos, long bitsPerSecond) {
+    void recordDownloadRate(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
             lastFastNanos = OptionalLong.of(nowNanos);
         }
@@ -48,9 +48,9 @@ final class PatchPolicy {
      *
      * @param downLimit this node's limit in bits per second; 0 if there is none
      */
-    Optional<String> objection(long nowNanos, Source source, boolean crossesSites, long downLimit) {
+    Optional<String> reasonToDecline(long nowNanos, Source source, boolean crossesSites, long downLimit) {
         if (mode == PatchMode.NEVER) {
-            return Optional.of(DISABLED);
+            return Optional.of(DISABLED_REASON);
         }
         if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isSlow(downLimit)) {
             return Optional.empty();

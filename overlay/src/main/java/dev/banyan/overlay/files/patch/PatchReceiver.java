@@ -24,59 +24,59 @@ import org.jspecify.annotations.Nullable;
  * On the group's event loop, except where noted.
  */
 final class PatchReceiver {
-    static final String NO_OFFER = "the source offered no previous version";
-    private static final String AWAITED_BASE = "it is needed as a base";
+    static final String NO_OFFER_REASON = "the source offered no previous version";
+    private static final String AWAITED_BASE_REASON = "it is needed as a base";
 
     /** The longest wait without a heartbeat or a part of the patch. */
-    private static final Duration SILENCE_MAX = Offer.HEARTBEAT.multipliedBy(4);
+    private static final Duration SILENCE_MAX = Offer.HEARTBEAT_INTERVAL.multipliedBy(4);
 
     private static final long UNREQUESTED_BYTES_MAX = 2 << 20;
 
-    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
-    private final class Arrival implements ContentSink {
+    private final class IncomingPatch implements ContentSink {
         final TransferHeader header;
         long progressNanos = transfers.nowNanos();
         boolean failed;
         volatile @Nullable VerifiedFile file;
 
-        Arrival(TransferHeader header) {
+        IncomingPatch(TransferHeader header) {
             this.header = header;
         }
 
         @Override
-        public void readable(VerifiedFile partial, long bytes) {}
+        public void onReadable(VerifiedFile partial, long bytes) {}
 
         @Override
-        public void complete(VerifiedFile whole, boolean digestChecked) {
+        public void onComplete(VerifiedFile whole, boolean digestChecked) {
             file = whole;
-            group.later(PatchReceiver.this::advance);
+            group.runOnLoop(PatchReceiver.this::recheck);
         }
     }
 
     private final Patches.Wiring wiring;
     private final TransferWiring transfers;
     private final GroupContext group;
-    private final HeardOffers offers;
-    private final Bases stored;
+    private final ReceivedOffers offers;
+    private final BaseFinder baseFinder;
     private final PatchMaker maker;
 
     /** By key. Like {@link #requests}, at most one for each running transfer. */
-    private final Map<String, Arrival> arrivals = new HashMap<>();
+    private final Map<String, IncomingPatch> arrivals = new HashMap<>();
 
     private final Set<Request> requests = new LinkedHashSet<>();
 
-    PatchReceiver(Patches.Wiring wiring, HeardOffers offers, Bases stored, PatchMaker maker) {
+    PatchReceiver(Patches.Wiring wiring, ReceivedOffers offers, BaseFinder baseFinder, PatchMaker maker) {
         this.wiring = wiring;
         this.transfers = wiring.transfers();
         this.group = transfers.group();
         this.offers = offers;
-        this.stored = stored;
+        this.baseFinder = baseFinder;
         this.maker = maker;
     }
 
     PatchSupplier supplier(TransferHeader header) {
-        return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE) : new Request(header);
+        return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE_REASON) : new Request(header);
     }
 
     /** Whether this node needs the content to make a patch of its own. It must then not wait for a patch, because the two sources could deadlock. */
@@ -85,40 +85,40 @@ final class PatchReceiver {
     }
 
     /** Whether a patch may take disk space. A stripe plan can also make this node relay a patch that it has not requested. */
-    boolean admits(TransferHeader patch) {
+    boolean mayStore(TransferHeader patch) {
         return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
                 || requests.stream()
                         .anyMatch(request -> patch.kind().cacheKey().equals(Optional.ofNullable(request.key))
-                                && patch.fileBytes() <= PatchFiles.patchBytesMax(request.header.fileBytes()));
+                                && patch.fileBytes() <= PatchCodecRunner.patchBytesMax(request.header.fileBytes()));
     }
 
-    ContentSink started(TransferHeader patch) {
-        Arrival arrival = new Arrival(patch);
+    ContentSink onTransferStarted(TransferHeader patch) {
+        IncomingPatch arrival = new IncomingPatch(patch);
         arrivals.put(patch.kind().cacheKey().orElseThrow(), arrival);
         return arrival;
     }
 
-    void stateChanged(TransferHeader patch, MemberState state) {
+    void onStateChanged(TransferHeader patch, MemberState state) {
         patch.kind().cacheKey().map(arrivals::get).ifPresent(arrival -> {
             arrival.progressNanos = transfers.nowNanos();
             arrival.failed |= state instanceof MemberState.Failed;
-            advance();
+            recheck();
         });
     }
 
-    void ended(TransferId id) {
+    void onTransferEnded(TransferId id) {
         arrivals.values().removeIf(arrival -> arrival.header.id().equals(id));
     }
 
     /** Lets each waiting request check whether its offer or patch has arrived, failed or timed out. */
-    void advance() {
-        List.copyOf(requests).forEach(Request::advance);
+    void recheck() {
+        List.copyOf(requests).forEach(Request::recheck);
     }
 
     private final class Request implements PatchSupplier {
         private final TransferHeader header;
         /** Null once the listener has received the outcome. */
-        private @Nullable Listener waiting;
+        private @Nullable Listener waitingListener;
         /** The patch that this request has asked the coordinator for. */
         private @Nullable String key;
 
@@ -131,12 +131,12 @@ final class PatchReceiver {
 
         @Override
         public Optional<String> request(Listener listener) {
-            group.later(() -> {
-                waiting = listener;
+            group.runOnLoop(() -> {
+                waitingListener = listener;
                 startNanos = transfers.nowNanos();
                 requests.add(this);
                 if (offers.of(header.id()).isEmpty()) {
-                    new OfferRequest(wiring, offers, header, this::decline).start(stored);
+                    new OfferRequest(wiring, offers, header, this::decline).start(baseFinder);
                 }
                 tick();
             });
@@ -148,24 +148,25 @@ final class PatchReceiver {
                 // Otherwise this node would mistake the wait for a stalled download, and take the download over.
                 header.kind()
                         .cacheKey()
-                        .ifPresent(target -> transfers.tell((coordinator, now) -> coordinator.fetching(now, target)));
-                advance();
-                group.later(TICK, this::tick);
+                        .ifPresent(target -> transfers.tellCoordinator(
+                                (coordinator, now) -> coordinator.downloadProgressed(now, target)));
+                recheck();
+                group.runOnLoop(TICK_INTERVAL, this::tick);
             }
         }
 
-        void advance() {
-            Listener listener = waiting;
+        void recheck() {
+            Listener listener = waitingListener;
             if (listener == null) {
                 return;
             }
-            Optional<HeardOffers.Heard> heard = offers.of(header.id())
+            Optional<ReceivedOffers.ReceivedOffer> heard = offers.of(header.id())
                     .filter(known -> known.decision().isDone() && known.offer().describes(header));
             if (heard.isPresent()) {
-                HeardOffers.Decision decision = heard.get().decision().join();
+                ReceivedOffers.Decision decision = heard.get().decision().join();
                 decision.base()
                         .ifPresentOrElse(
-                                base -> await(
+                                base -> pollChosenPatch(
                                         heard.get(),
                                         base,
                                         heard.get()
@@ -176,11 +177,11 @@ final class PatchReceiver {
                                         listener),
                                 () -> decline(decision.reason()));
             } else if (hasElapsed(SILENCE_MAX, startNanos)) {
-                decline(NO_OFFER);
+                decline(NO_OFFER_REASON);
             }
         }
 
-        private void await(HeardOffers.Heard heard, Base base, String chosen, Listener listener) {
+        private void pollChosenPatch(ReceivedOffers.ReceivedOffer heard, Base base, String chosen, Listener listener) {
             Optional<String> refusal = heard.offer().refusal(chosen);
             if (refusal.isPresent()) {
                 decline(refusal.get());
@@ -188,18 +189,18 @@ final class PatchReceiver {
             }
             if (key == null) {
                 key = chosen;
-                listener.expected();
-                transfers.tell((coordinator, now) -> coordinator.want(now, chosen, false));
+                listener.patchExpected();
+                transfers.tellCoordinator((coordinator, now) -> coordinator.want(now, chosen, false));
             }
-            Arrival arrival = arrivals.get(chosen);
+            IncomingPatch arrival = arrivals.get(chosen);
             VerifiedFile file = arrival == null ? null : arrival.file;
             if (file != null) {
-                waiting = null;
+                waitingListener = null;
                 listener.arrived(patch(base, file));
             } else if (arrival != null && arrival.failed) {
                 decline("it could not be stored");
             } else if (arrival == null && isAwaitedBase(header)) {
-                decline(AWAITED_BASE);
+                decline(AWAITED_BASE_REASON);
             } else if (hasElapsed(
                     SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
                 decline("it did not arrive");
@@ -219,32 +220,33 @@ final class PatchReceiver {
 
                 @Override
                 public CompletionStage<?> restore(OutputStream target) {
-                    return PatchResources.run(wiring.resources().decoder.apply(header.fileBytes()), () -> {
-                        new PatchFiles(wiring.resources(), () -> released)
-                                .decode(base, file, header.fileBytes(), target);
-                        return true;
-                    });
+                    return PatchResources.callAsync(
+                            wiring.resources().decoderForSize.apply(header.fileBytes()), () -> {
+                                new PatchCodecRunner(wiring.resources(), () -> released)
+                                        .decode(base, file, header.fileBytes(), target);
+                                return true;
+                            });
                 }
             };
         }
 
         private void decline(String reason) {
-            Optional.ofNullable(waiting).ifPresent(listener -> listener.declined(reason));
-            waiting = null;
+            Optional.ofNullable(waitingListener).ifPresent(listener -> listener.declined(reason));
+            waitingListener = null;
         }
 
         /** A complete patch stays until its transfer ends, because other members may receive it from here. */
         @Override
         public void release() {
             released = true;
-            group.later(() -> {
+            group.runOnLoop(() -> {
                 requests.remove(this);
                 String unwanted = key;
                 if (unwanted != null && requests.stream().noneMatch(other -> unwanted.equals(other.key))) {
-                    transfers.tell((coordinator, now) -> coordinator.unwant(now, unwanted));
-                    Arrival arrival = arrivals.get(unwanted);
+                    transfers.tellCoordinator((coordinator, now) -> coordinator.unwant(now, unwanted));
+                    IncomingPatch arrival = arrivals.get(unwanted);
                     if (arrival != null && arrival.file == null) {
-                        transfers.tell((coordinator, now) -> coordinator.release(now, unwanted));
+                        transfers.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, unwanted));
                     }
                 }
             });

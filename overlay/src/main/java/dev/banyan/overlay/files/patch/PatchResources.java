@@ -30,46 +30,47 @@ public final class PatchResources {
 
     final PatchMode mode;
     /** Holds the unnamed files of patches and their intermediate data. */
-    final Path scratch;
+    final Path scratchDirectory;
 
-    final Optional<SentVersions> sent;
+    final Optional<SentVersions> sentVersions;
     final DiskBudget budget;
     /**
      * Returns the executor for a content size. Having one thread for small and one for large content bounds the heap. Neither is
      * interrupted, because that would close the files of a transfer.
      */
-    final LongFunction<Executor> encoder;
+    final LongFunction<Executor> encoderForSize;
 
-    final LongFunction<Executor> decoder;
-    final Executor finder;
+    final LongFunction<Executor> decoderForSize;
+    final Executor baseSearchExecutor;
 
     /** Schedules the pruning of the retained versions. */
     public PatchResources(
             String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory, DiskBudget budget) {
         this.mode = mode;
         this.budget = budget;
-        this.scratch = settings.spool().directory().or(() -> stateDirectory).orElseGet(Scratch::directory);
-        this.encoder = lanes(node, "encoder");
-        this.decoder = lanes(node, "decoder");
-        this.finder = thread(node, "finder");
-        Executor writer = thread(node, "writer");
+        this.scratchDirectory =
+                settings.spool().directory().or(() -> stateDirectory).orElseGet(Scratch::directory);
+        this.encoderForSize = executorsBySize(node, "encoder");
+        this.decoderForSize = executorsBySize(node, "decoder");
+        this.baseSearchExecutor = singleThreadExecutor(node, "finder");
+        Executor writer = singleThreadExecutor(node, "writer");
         Optional<Path> directory = stateDirectory.map(path -> path.resolve(SENT_DIRECTORY));
-        this.sent = directory.map(path ->
+        this.sentVersions = directory.map(path ->
                 new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer, budget));
-        sent.ifPresent(budget::add);
+        sentVersions.ifPresent(budget::addArea);
         if (directory.filter(Files::isDirectory).isPresent()) {
-            writer.execute(sent.orElseThrow()::sweep);
+            writer.execute(sentVersions.orElseThrow()::sweep);
         }
     }
 
-    private static LongFunction<Executor> lanes(String node, String role) {
-        Executor small = thread(node, role);
-        Executor large = thread(node, role);
+    private static LongFunction<Executor> executorsBySize(String node, String role) {
+        Executor small = singleThreadExecutor(node, role);
+        Executor large = singleThreadExecutor(node, role);
         return bytes -> bytes <= TransferHeader.SMALL_BYTES_MAX ? small : large;
     }
 
-    private static Executor thread(String node, String role) {
-        return LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
+    private static Executor singleThreadExecutor(String node, String role) {
+        return LibraryThreads.endThreadsWithLastNode(new ThreadPoolExecutor(
                 0,
                 1,
                 IDLE_SECONDS,
@@ -79,7 +80,7 @@ public final class PatchResources {
     }
 
     /** Runs blocking work. The result also fails if too many tasks are waiting. */
-    static <T> CompletableFuture<T> run(Executor executor, Callable<T> work) {
+    static <T> CompletableFuture<T> callAsync(Executor executor, Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             executor.execute(() -> {
@@ -97,6 +98,6 @@ public final class PatchResources {
 
     /** Creates a file without a name, which therefore does not outlive the process. */
     FileChannel openScratch() throws IOException {
-        return Scratch.open(scratch, ".banyan-", ".patch");
+        return Scratch.open(scratchDirectory, ".banyan-", ".patch");
     }
 }

@@ -28,12 +28,12 @@ import java.util.function.Supplier;
 /** Lets a group's transfers offer, make and receive patches between versions. On the group's event loop, except where noted. */
 public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. */
-    public static final String OFFER = QueryService.RESERVED + "patch-offer";
+    public static final String OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-offer";
 
     /** The query that asks a source to repeat its offer. It has the transfer's ID and, for a download, the keys of the member's bases. */
-    public static final String REPEAT = QueryService.RESERVED + "patch-repeat";
+    public static final String REPEAT_OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-repeat";
 
-    private static final int MISSED_MAX = 512;
+    private static final int MISSED_OFFERS_MAX = 512;
 
     /**
      * The collaborators.
@@ -55,16 +55,16 @@ public final class Patches implements PatchHandler {
         final PatchResources resources;
         final PatchMaker maker;
         final PatchOffers offers;
-        final HeardOffers heard;
+        final ReceivedOffers receivedOffers;
         final PatchReceiver receiver;
 
         Workers(Wiring wiring, PatchPolicy policy) {
             this.resources = wiring.resources();
-            Bases stored = new Bases(wiring);
+            BaseFinder stored = new BaseFinder(wiring);
             this.maker = new PatchMaker(wiring, stored);
             this.offers = new PatchOffers(wiring, stored, maker);
-            this.heard = new HeardOffers(wiring, stored, policy);
-            this.receiver = new PatchReceiver(wiring, heard, stored, maker);
+            this.receivedOffers = new ReceivedOffers(wiring, stored, policy);
+            this.receiver = new PatchReceiver(wiring, receivedOffers, stored, maker);
         }
     }
 
@@ -72,7 +72,7 @@ public final class Patches implements PatchHandler {
     private final PatchMode mode;
     private final PatchPolicy policy;
     private final Lazy<Workers> workers;
-    private final Set<TransferId> missedOffers = BoundedMap.newSet(MISSED_MAX);
+    private final Set<TransferId> missedOffers = BoundedMap.newSet(MISSED_OFFERS_MAX);
 
     /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
     public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
@@ -87,23 +87,23 @@ public final class Patches implements PatchHandler {
         return workers.get().offers;
     }
 
-    /** Responds to {@link #OFFER}. Throws {@link IllegalArgumentException} if the query is malformed. */
-    public CompletableFuture<byte[]> offered(byte[] query) {
+    /** Responds to {@link #OFFER_TOPIC}. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> answerOffer(byte[] query) {
         Offer offer = Offer.decode(query);
         if (offer.transfer().source().equals(transfers.self().name())
                 || workers.get().maker.awaitsBase(offer.target())) {
             return CompletableFuture.completedFuture(new byte[0]);
         }
-        return workers.get().heard.add(offer).thenApply(decision -> {
-            transfers.group().later(workers.get().receiver::advance);
+        return workers.get().receivedOffers.add(offer).thenApply(decision -> {
+            transfers.group().runOnLoop(workers.get().receiver::recheck);
             return decision.base().isPresent() ? new byte[] {(byte) decision.index()} : new byte[0];
         });
     }
 
-    /** Responds to {@link #REPEAT}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
-    public CompletableFuture<byte[]> repeat(byte[] query) {
+    /** Responds to {@link #REPEAT_OFFER_TOPIC}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> answerRepeatRequest(byte[] query) {
         FieldReader in = new FieldReader(query);
-        boolean exists = workers.get().maker.repeat(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
+        boolean exists = workers.get().maker.repeatOffer(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
         return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
     }
 
@@ -114,11 +114,11 @@ public final class Patches implements PatchHandler {
 
     @Override
     public PatchSupplier supplier(TransferHeader header) {
-        if (PatchHandler.carriesPatch(header) || header.isRelayedOnlyBy(transfers.self())) {
+        if (PatchHandler.carriesPatch(header) || header.allowsOnlyRelaying(transfers.self())) {
             return PatchSupplier.NONE;
         }
         if (mode == PatchMode.NEVER) {
-            return PatchSupplier.none(PatchPolicy.DISABLED);
+            return PatchSupplier.none(PatchPolicy.DISABLED_REASON);
         }
         if (!header.kind().announcesLength()) {
             return PatchSupplier.none("piped input");
@@ -127,43 +127,43 @@ public final class Patches implements PatchHandler {
             return PatchSupplier.NONE;
         }
         boolean isOffered = workers.ifStarted()
-                .flatMap(started -> started.heard.of(header.id()))
+                .flatMap(started -> started.receivedOffers.of(header.id()))
                 .isPresent();
         return isOffered || missedOffers.contains(header.id()) || header.isOpen()
                 ? workers.get().receiver.supplier(header)
-                : PatchSupplier.none(PatchReceiver.NO_OFFER);
+                : PatchSupplier.none(PatchReceiver.NO_OFFER_REASON);
     }
 
     @Override
     public ContentSink openSink(TransferHeader header) {
         return header.source().equals(transfers.self())
                 ? ContentSink.NONE
-                : workers.get().receiver.started(header);
+                : workers.get().receiver.onTransferStarted(header);
     }
 
     @Override
     public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
-        return workers.get().receiver.admits(core.header())
-                ? TransferRunner.spool(parts, core, workers.get().resources.scratch)
-                : TransferRunner.relay(parts, core, "this node has not requested the patch");
+        return workers.get().receiver.mayStore(core.header())
+                ? TransferRunner.relayViaTemporaryFile(parts, core, workers.get().resources.scratchDirectory)
+                : TransferRunner.relayFromMemory(parts, core, "this node has not requested the patch");
     }
 
     @Override
     public void limited(TransferId id, long bitsPerSecond) {
-        workers.ifStarted().ifPresent(started -> started.maker.limited(id, bitsPerSecond));
+        workers.ifStarted().ifPresent(started -> started.maker.setRateLimit(id, bitsPerSecond));
     }
 
     @Override
     public void measured(AccessRate rate) {
-        policy.measured(transfers.nowNanos(), rate.down());
+        policy.recordDownloadRate(transfers.nowNanos(), rate.down());
     }
 
     @Override
     public void stateChanged(TransferHeader header, MemberState state) {
         workers.ifStarted().ifPresent(started -> {
-            started.receiver.stateChanged(header, state);
+            started.receiver.onStateChanged(header, state);
             if (state instanceof MemberState.Verified) {
-                started.maker.downloaded(header.id());
+                started.maker.onDownloadCached(header.id());
             }
         });
     }
@@ -171,8 +171,8 @@ public final class Patches implements PatchHandler {
     @Override
     public void ended(TransferId id) {
         workers.ifStarted().ifPresent(started -> {
-            started.maker.ended(id);
-            started.receiver.ended(id);
+            started.maker.onTransferEnded(id);
+            started.receiver.onTransferEnded(id);
         });
     }
 }

@@ -2,8 +2,8 @@ package dev.banyan.overlay.files.patch;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.storage.StorageArea;
 import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.base.storage.StoredItem;
@@ -55,7 +55,7 @@ final class SentVersions implements StorageArea {
     private final Executor writer;
     private final DiskBudget budget;
     /** The last copy of each family that the writer has yet to finish. */
-    private final Map<String, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Void>> unfinishedCopies = new ConcurrentHashMap<>();
 
     /** @param writer runs one task at a time; may reject it */
     SentVersions(Path directory, long bytesMax, Executor writer, DiskBudget budget) {
@@ -65,20 +65,20 @@ final class SentVersions implements StorageArea {
         this.writer = writer;
     }
 
-    private static String prefix(String name) {
+    private static String familyPrefix(String name) {
         return "1." + Sha256.hex(VersionedName.family(name)) + ".";
     }
 
     /** The versions of a name and of the names that differ only in a version, newest first. */
-    List<Base> of(String name) {
-        String prefix = prefix(name);
-        Optional.ofNullable(pending.get(prefix))
+    List<Base> findBases(String name) {
+        String prefix = familyPrefix(name);
+        Optional.ofNullable(unfinishedCopies.get(prefix))
                 .ifPresent(copied -> copied.handle((done, failure) -> true)
                         .completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS)
                         .join());
         return copies().stream()
                 .filter(copy -> copy.name().startsWith(prefix))
-                .map(copy -> new Base(copy.name().substring(prefix.length()), false, Base.file(copy.path())))
+                .map(copy -> new Base(copy.name().substring(prefix.length()), false, Base.fileOpener(copy.path())))
                 .toList();
     }
 
@@ -87,12 +87,12 @@ final class SentVersions implements StorageArea {
         if (content.sizeBytes() > bytesMax / 2) {
             return;
         }
-        String prefix = prefix(name);
+        String prefix = familyPrefix(name);
         try {
             CompletableFuture<Void> copied =
                     CompletableFuture.runAsync(() -> write(prefix, fingerprint, content), writer);
-            pending.put(prefix, copied);
-            var unused = copied.whenComplete((done, failure) -> pending.remove(prefix, copied));
+            unfinishedCopies.put(prefix, copied);
+            var unused = copied.whenComplete((done, failure) -> unfinishedCopies.remove(prefix, copied));
         } catch (RejectedExecutionException e) {
             LOG.debug("too many copies are waiting to retain {}", name);
         }
@@ -103,16 +103,16 @@ final class SentVersions implements StorageArea {
         try {
             AtomicFile.at(directory).withPermissions("rwx------").createDirectories();
             prune(bytesMax - bytes, prefix);
-            try (Claim room = budget.claimIfFree(temporary(), 2 * bytes)
+            try (SpaceClaim room = budget.claimIfFree(temporaryFile(), 2 * bytes)
                     .orElseThrow(() -> new IOException("the disk is nearly full"))) {
-                room.require(bytes);
-                AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporary(), out -> {
+                room.resize(bytes);
+                AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporaryFile(), out -> {
                     byte[] block = new byte[BLOCK_BYTES];
                     for (long position = 0; position < bytes; position += BLOCK_BYTES) {
                         int length = (int) Math.min(BLOCK_BYTES, bytes - position);
                         content.read(
                                 position, length, Unpooled.wrappedBuffer(block).clear());
-                        room.write(length);
+                        room.beforeWrite(length);
                         out.write(block, 0, length);
                     }
                 });
@@ -122,14 +122,14 @@ final class SentVersions implements StorageArea {
         }
     }
 
-    private Path temporary() {
+    private Path temporaryFile() {
         return directory.resolve(AtomicFile.TEMPORARY_SUFFIX);
     }
 
     /** Removes the temporary file that a crash may have left, and applies the limits. On the writer's thread. */
     void sweep() {
         try {
-            Files.deleteIfExists(temporary());
+            Files.deleteIfExists(temporaryFile());
             prune(bytesMax, "/");
         } catch (IOException e) {
             LOG.warn("cannot prune {}: {}", directory, e.toString());

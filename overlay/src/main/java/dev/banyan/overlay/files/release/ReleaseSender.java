@@ -22,5 +22,5 @@ public interface ReleaseSender {
      *
      * @param name the path of the directory to which {@code version} belongs
      */
-    Transfer supply(String fileName, SentDirectory version, Path name, List<String> members);
+    Transfer sendStoredVersion(String fileName, SentDirectory version, Path name, List<String> members);
 }

@@ -21,40 +21,40 @@ import java.util.function.ToLongFunction;
  * recipients' clocks, so that a new reading exceeds all earlier ones even if this node has just started or its wall clock is behind. Any thread.
  */
 public final class ReleaseStamps {
-    private static final String TOPIC = Tables.RESERVED + "release-clock";
+    private static final String TOPIC = Tables.RESERVED_PREFIX + "release-clock";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Questions<String, Long> questions;
-    private final ToLongFunction<String> applied;
-    private final StoredClock stored;
+    private final ToLongFunction<String> lastAppliedMillis;
+    private final StoredClock storedClock;
     private final ReleaseClock clock = new ReleaseClock();
 
     /** Completes when a tree neighbour has announced the transfers that are on offer, or a send has timed out waiting for that. */
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
-    /** @param applied returns the stored clock reading of a name's last release or rollback on this node; may block */
-    public ReleaseStamps(QueryService queries, ToLongFunction<String> applied, StoredClock stored) {
-        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
-        this.applied = applied;
-        this.stored = stored;
-        clock.observe(stored.resumeMillis(), System.currentTimeMillis());
-        questions.answer(this::latest);
+    /** @param lastAppliedMillis returns the stored clock reading of a name's last release or rollback on this node; may block */
+    public ReleaseStamps(QueryService queries, ToLongFunction<String> lastAppliedMillis, StoredClock storedClock) {
+        this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
+        this.lastAppliedMillis = lastAppliedMillis;
+        this.storedClock = storedClock;
+        clock.observe(storedClock.resumeMillis(), System.currentTimeMillis());
+        questions.answer(this::answerClockQuery);
     }
 
-    private long latest(String name) {
-        observe(applied.applyAsLong(name));
+    private long answerClockQuery(String name) {
+        observe(lastAppliedMillis.applyAsLong(name));
         return clock.latestMillis();
     }
 
     /** Advances the clock to the clock reading of an announced transfer. Does not block. */
     public void observe(long millis) {
         clock.observe(millis, System.currentTimeMillis());
-        stored.raiseLater(millis);
+        storedClock.raiseInBackground(millis);
     }
 
     /** Records whether a tree neighbour is connected and has announced the transfers that are on offer. */
-    public void knowsOffers(boolean knows) {
+    public void setOffersKnown(boolean knows) {
         if (knows) {
             offersKnown.get().complete(true);
         } else {
@@ -76,7 +76,7 @@ public final class ReleaseStamps {
                     .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
-        return issue();
+        return issueReading();
     }
 
     /**
@@ -86,25 +86,25 @@ public final class ReleaseStamps {
      * @param recipients names of members; empty for all
      * @throws OverlayException if this node has left the group
      */
-    public long next(String name, List<String> recipients) {
-        observe(applied.applyAsLong(name));
-        ask(questions, name, TIMEOUT, recipients)
+    public long nextForDirectory(String name, List<String> recipients) {
+        observe(lastAppliedMillis.applyAsLong(name));
+        askRecipientsOrAll(questions, name, TIMEOUT, recipients)
                 .toCompletableFuture()
                 .join()
                 .byMember()
                 .values()
                 .forEach(this::observe);
-        return issue();
+        return issueReading();
     }
 
-    private long issue() {
+    private long issueReading() {
         long millis = clock.next(System.currentTimeMillis());
-        stored.raise(millis);
+        storedClock.raise(millis);
         return millis;
     }
 
     /** Queries the recipients, or all members if a recipient is not in the group yet or there are too many to name. */
-    static <A> CompletionStage<GatheredAnswers<A>> ask(
+    static <A> CompletionStage<GatheredAnswers<A>> askRecipientsOrAll(
             Questions<String, A> questions, String name, Duration timeout, List<String> recipients) {
         try {
             return questions.ask(name, timeout, recipients);

@@ -13,10 +13,10 @@ import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.Tables;
-import dev.banyan.overlay.files.release.core.History;
 import dev.banyan.overlay.files.release.core.RollbackPlan;
 import dev.banyan.overlay.files.release.core.RollbackRefusedException;
-import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionCopy;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.overlay.files.release.core.VersionSurvey;
 import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
@@ -45,21 +45,21 @@ import org.slf4j.LoggerFactory;
 /** Lists the versions of directories that the members have, and starts rollbacks. Any thread. */
 public final class Releases {
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
-    private static final String TOPIC = Tables.RESERVED + "releases";
+    private static final String TOPIC = Tables.RESERVED_PREFIX + "releases";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** Length of a version in an answer, without the names of its directory, transfer and source. */
-    private static final int VERSION_BYTES = 456;
+    private static final int VERSION_OVERHEAD_BYTES = 456;
     /** The maximum number of members that one note lists. */
-    private static final int LISTED_MAX = 20;
+    private static final int LISTED_MEMBERS_MAX = 20;
 
     private final Questions<String, List<HeldVersion>> questions;
     private final int answerBytesMax;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
-    private final UnaryOperator<List<String>> resolver;
+    private final UnaryOperator<List<String>> recipientResolver;
     private final ReleaseStamps stamps;
     private final VersionSupply supply;
-    private final Retention retention;
+    private final ReleasePreflight preflight;
 
     /**
      * Registers the responders to other members' queries about versions.
@@ -67,7 +67,7 @@ public final class Releases {
      * @param self the name of this node
      * @param answerBytesMax the maximum size of a response
      * @param sender supplies the sender of the group's current session
-     * @param resolver turns names, labels and selectors into names of members
+     * @param recipientResolver turns names, labels and selectors into names of members
      */
     public Releases(
             String self,
@@ -75,26 +75,26 @@ public final class Releases {
             int answerBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
-            UnaryOperator<List<String>> resolver) {
-        this.questions =
-                queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
+            UnaryOperator<List<String>> recipientResolver) {
+        this.questions = queries.reservedQuestions(
+                TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
         this.storage = storage;
         this.sender = sender;
-        this.resolver = resolver;
-        this.retention = new Retention(self, questions);
+        this.recipientResolver = recipientResolver;
+        this.preflight = new ReleasePreflight(self, questions);
         this.stamps =
                 new ReleaseStamps(queries, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, queries, storage, sender);
-        questions.answer(this::held);
+        questions.answer(this::localVersions);
     }
 
     public ReleaseStamps stamps() {
         return stamps;
     }
 
-    public Retention retention() {
-        return retention;
+    public ReleasePreflight preflight() {
+        return preflight;
     }
 
     public VersionSupply supply() {
@@ -104,7 +104,7 @@ public final class Releases {
     private long appliedMillis(String name) {
         Optional<Path> in = storage.directory();
         try {
-            return in.isEmpty() ? 0 : storage.directories().appliedMillis(in.get(), name);
+            return in.isEmpty() ? 0 : storage.directories().lastAppliedStampMillis(in.get(), name);
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("{} has no readable versions of {}", in, name, e);
             return 0;
@@ -112,20 +112,21 @@ public final class Releases {
     }
 
     /** Lists the versions that this node has of the named directory, or of all directories if the name is empty. */
-    private List<HeldVersion> held(String directory) {
+    private List<HeldVersion> localVersions(String directory) {
         Optional<Path> in = storage.directory();
         if (in.isEmpty()) {
             return List.of();
         }
         try {
-            return fitting(HeldVersion.in(in.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
+            return truncateToResponse(
+                    HeldVersion.listIn(in.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
         } catch (IOException e) {
             throw new OverlayException("cannot read the versions in " + in.get() + ": " + e, e);
         }
     }
 
     /** Returns the versions that fit into a response: current ones first, then the newest. */
-    private List<HeldVersion> fitting(List<HeldVersion> all) {
+    private List<HeldVersion> truncateToResponse(List<HeldVersion> all) {
         List<HeldVersion> ordered = new ArrayList<>(all);
         ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
                 .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder()));
@@ -133,7 +134,7 @@ public final class Releases {
         int count = 0;
         for (HeldVersion version : ordered) {
             String names = version.name() + version.transfer() + version.source();
-            bytes += VERSION_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
+            bytes += VERSION_OVERHEAD_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
             count += bytes <= answerBytesMax ? 1 : 0;
         }
         if (count < ordered.size()) {
@@ -142,7 +143,7 @@ public final class Releases {
         return ordered.subList(0, count);
     }
 
-    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> listVersions(Optional<String> directory) {
         return questions.ask(directory.orElse(""), TIMEOUT).thenApply(answers -> {
             SortedMap<String, VersionSurvey> surveys = new TreeMap<>();
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
@@ -151,7 +152,9 @@ public final class Releases {
                 for (HeldVersion one : held) {
                     VersionSurvey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
                     versions.add(toReleaseVersion(
-                            one, survey.of(member), named(held, one.name()).indexOf(one)));
+                            one,
+                            survey.historyOf(member),
+                            versionsNamed(held, one.name()).indexOf(one)));
                 }
                 byMember.put(member, List.copyOf(versions));
             });
@@ -159,21 +162,23 @@ public final class Releases {
         });
     }
 
-    private static List<HeldVersion> named(List<HeldVersion> held, String name) {
+    private static List<HeldVersion> versionsNamed(List<HeldVersion> held, String name) {
         return held.stream().filter(version -> version.name().equals(name)).toList();
     }
 
     static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
-        SortedMap<String, History> histories = new TreeMap<>();
-        answers.byMember().forEach((member, held) -> histories.put(member, HeldVersion.historyOf(named(held, name))));
+        SortedMap<String, VersionHistory> histories = new TreeMap<>();
+        answers.byMember()
+                .forEach((member, held) -> histories.put(member, HeldVersion.historyOf(versionsNamed(held, name))));
         return new VersionSurvey(histories);
     }
 
-    private static ReleaseVersion toReleaseVersion(HeldVersion held, History history, int index) {
-        Version version = history.versions().get(index);
+    private static ReleaseVersion toReleaseVersion(HeldVersion held, VersionHistory history, int index) {
+        VersionCopy version = history.versions().get(index);
         Optional<VersionId> before = held.present()
                 ? history.predecessor()
-                : version.replaced().map(id -> history.find(id).map(Version::id).orElse(id));
+                : version.replaced()
+                        .map(id -> history.find(id).map(VersionCopy::id).orElse(id));
         return new ReleaseVersion(
                 held.name(),
                 version.id().text(),
@@ -202,7 +207,7 @@ public final class Releases {
             throw new OverlayException(
                     "a rollback has no dry run; 'banyan release list " + directory + "' lists the versions");
         }
-        List<String> selection = resolver.apply(options.receivers());
+        List<String> selection = recipientResolver.apply(options.receivers());
         VersionSurvey survey = survey(answers, directory);
         RollbackPlan plan;
         try {
@@ -210,15 +215,15 @@ public final class Releases {
         } catch (RollbackRefusedException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
-        List<String> bystanders = selection.isEmpty() ? plan.bystanders(survey, version.isPresent()) : List.of();
-        if (version.isEmpty() && RollbackPlan.isRolledBack(survey, selection)) {
+        List<String> bystanders = selection.isEmpty() ? plan.unintendedMembers(survey, version.isPresent()) : List.of();
+        if (version.isEmpty() && RollbackPlan.isAlreadyRolledBack(survey, selection)) {
             throw new OverlayException(directory
                     + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
                     + plan.version().shortText());
         }
         if (!bystanders.isEmpty()) {
             throw new OverlayException(directory + " was sent to selected members, and this rollback would also switch "
-                    + NameList.abbreviated(bystanders, LISTED_MAX) + " to version "
+                    + NameList.abbreviated(bystanders, LISTED_MEMBERS_MAX) + " to version "
                     + plan.version().shortText()
                     + ", so nothing was changed; select the members with --where or --to");
         }
@@ -226,8 +231,8 @@ public final class Releases {
                 .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
                 .toList();
         List<String> notes = new ArrayList<>();
-        note(notes, "the version was chosen without a response from ", silent);
-        note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
+        addNote(notes, "the version was chosen without a response from ", silent);
+        addNote(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
         return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));
     }
 
@@ -236,7 +241,7 @@ public final class Releases {
      *
      * @param result receives this node's state after the rollback, and again when the hook has ended; must not block
      */
-    public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
+    public void rollBackLocally(TransferHeader rollback, Consumer<MemberState> result) {
         Path directory = storage.directory().orElse(null);
         Optional<String> refusal = storage.refusal(rollback.fileName());
         if (directory == null || refusal.isPresent()) {
@@ -245,18 +250,18 @@ public final class Releases {
         }
         ReceiveCompletion arrival = new ReceiveCompletion(storage, rollback, () -> true);
         var unused = supply.obtain(rollback, directory)
-                .thenCompose(ready -> storage.<MemberState>onDisk(() -> {
-                    storage.directories().reportingTo(arrival).rollBack(directory, rollback);
+                .thenCompose(ready -> storage.<MemberState>runOnDiskPool(() -> {
+                    storage.directories().withActivationListener(arrival).rollBack(directory, rollback);
                     return new MemberState.Verified();
                 }))
                 .exceptionally(failure -> new MemberState.Failed(String.valueOf(
                         Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
-                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.reported(next))));
+                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.stateToReport(next))));
     }
 
-    private static void note(List<String> notes, String text, List<String> members) {
+    private static void addNote(List<String> notes, String text, List<String> members) {
         if (!members.isEmpty()) {
-            notes.add(text + NameList.abbreviated(members, LISTED_MAX));
+            notes.add(text + NameList.abbreviated(members, LISTED_MEMBERS_MAX));
         }
     }
 }

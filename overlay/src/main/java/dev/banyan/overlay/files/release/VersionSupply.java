@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
-    private static final String TOPIC = Tables.RESERVED + "release-supply";
+    private static final String TOPIC = Tables.RESERVED_PREFIX + "release-supply";
     /** The wait for the response of a holder (a member that has the version), and then for the announcement of its transfer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -53,8 +53,8 @@ public final class VersionSupply {
         }
     }
 
-    /** A supply that a caller of {@link #await} waits for. */
-    private record Awaited(
+    /** A supply that a caller of {@link #requestAndAwait} waits for. */
+    private record AwaitedSupply(
             Optional<String> contentId,
             Predicate<TransferHeader> isAnnounced,
             CompletableFuture<Boolean> started,
@@ -74,29 +74,30 @@ public final class VersionSupply {
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
     /** By file name; at most one for each rollback that this node takes part in, and each command in progress. */
-    private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+    private final Map<String, AwaitedSupply> awaited = new ConcurrentHashMap<>();
 
-    private volatile Function<TransferHeader, Optional<Arrival>> deployments = header -> Optional.empty();
+    private volatile Function<TransferHeader, Optional<Arrival>> deploymentAcceptor = header -> Optional.empty();
 
     public VersionSupply(
             String self, QueryService queries, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
-        this.questions = queries.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
+        this.questions =
+                queries.reservedQuestions(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
         this.self = self;
         this.storage = storage;
         this.sender = sender;
-        questions.answer(this::send);
+        questions.answer(this::answerSupplyRequest);
     }
 
-    private boolean send(Request request) {
+    private boolean answerSupplyRequest(Request request) {
         Optional<Path> directory = storage.directory();
         try {
             Optional<SentDirectory> stored = directory.isEmpty()
                     ? Optional.empty()
-                    : storage.directories().supply(directory.get(), request.name(), request.version());
+                    : storage.directories().openSupply(directory.get(), request.name(), request.version());
             if (stored.isPresent()) {
                 String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
                 sender.get()
-                        .supply(
+                        .sendStoredVersion(
                                 fileName,
                                 stored.get(),
                                 directory.orElseThrow().resolve(request.name()),
@@ -129,21 +130,21 @@ public final class VersionSupply {
         if (holders.isEmpty() || attempt == ATTEMPTS_MAX) {
             return CompletableFuture.completedFuture(null);
         }
-        return storage.onDisk(() -> storage.directories().needsSupply(directory, rollback, request.member()))
+        return storage.runOnDiskPool(() -> storage.directories().needsSupply(directory, rollback, request.member()))
                 .thenCompose(isNeeded -> isNeeded
                         ? new CompletableFuture<String>()
                                 .completeOnTimeout(
                                         holders.get(attempt % holders.size()),
                                         attempt == 0 ? 0 : RETRY_DELAY.toMillis(),
                                         TimeUnit.MILLISECONDS)
-                                .thenCompose(holder -> download(request, holder))
+                                .thenCompose(holder -> requestFromHolder(request, holder))
                                 .thenCompose(ended -> obtain(rollback, directory, request, holders, attempt + 1))
                         : CompletableFuture.completedFuture(null));
     }
 
     /** Completes when the attempt is over, with or without success. */
-    private CompletableFuture<Void> download(Request request, String holder) {
-        return await(
+    private CompletableFuture<Void> requestFromHolder(Request request, String holder) {
+        return requestAndAwait(
                 ReceivedDirectories.supplyName(request.name(), request.version()),
                 Optional.empty(),
                 header -> true,
@@ -166,13 +167,14 @@ public final class VersionSupply {
      * @param isAnnounced whether an announced transfer with this file name is the requested supply
      * @param request sends the request, and completes with whether a transfer can be expected
      */
-    public CompletableFuture<Void> await(
+    public CompletableFuture<Void> requestAndAwait(
             String fileName,
             Optional<String> contentId,
             Predicate<TransferHeader> isAnnounced,
             Supplier<CompletionStage<Boolean>> request) {
-        Awaited supply = new Awaited(contentId, isAnnounced, new CompletableFuture<>(), new CompletableFuture<>());
-        Awaited earlier = awaited.putIfAbsent(fileName, supply);
+        AwaitedSupply supply =
+                new AwaitedSupply(contentId, isAnnounced, new CompletableFuture<>(), new CompletableFuture<>());
+        AwaitedSupply earlier = awaited.putIfAbsent(fileName, supply);
         if (earlier != null) {
             return earlier.ended().copy();
         }
@@ -183,37 +185,39 @@ public final class VersionSupply {
                         .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
                 .thenAccept(isStarted -> {
                     if (!isStarted) {
-                        end(fileName, supply);
+                        stopAwaiting(fileName, supply);
                     }
                 });
         return supply.ended().copy();
     }
 
-    /** Whether the transfer of a supply has started; empty unless it is {@linkplain #await awaited} with a content ID. */
+    /** Whether the transfer of a supply has started; empty unless it is {@linkplain #requestAndAwait awaited} with a content ID. */
     public Optional<Boolean> hasStarted(String fileName) {
         return Optional.ofNullable(awaited.get(fileName))
                 .filter(supply -> supply.contentId().isPresent())
                 .map(supply -> supply.started().isDone());
     }
 
-    private void end(String fileName, Awaited supply) {
+    private void stopAwaiting(String fileName, AwaitedSupply supply) {
         awaited.remove(fileName, supply);
         supply.ended().complete(null);
     }
 
     /** Sets the function that accepts the supplies of deployments. It is called on the event loop. */
-    public void acceptDeployed(Function<TransferHeader, Optional<Arrival>> acceptor) {
-        deployments = acceptor;
+    public void setDeploymentAcceptor(Function<TransferHeader, Optional<Arrival>> acceptor) {
+        deploymentAcceptor = acceptor;
     }
 
     /** Accepts an announced supply. Returns empty if this member is not waiting for it. */
     public Optional<Arrival> accept(TransferHeader header) {
-        return deployments
+        return deploymentAcceptor
                 .apply(header)
                 .or(() -> Optional.ofNullable(awaited.get(header.fileName()))
                         .filter(supply -> supply.isAnnounced().test(header)
                                 && supply.started().complete(true))
                         .map(supply -> new Arrival(
-                                supply.contentId(), ContentSink.NONE, failure -> end(header.fileName(), supply))));
+                                supply.contentId(),
+                                ContentSink.NONE,
+                                failure -> stopAwaiting(header.fileName(), supply))));
     }
 }

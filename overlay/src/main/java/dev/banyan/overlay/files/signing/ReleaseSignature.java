@@ -29,7 +29,7 @@ public record ReleaseSignature(TransferSignature signature, int chunkBytes) {
         String text = FORMAT + "\n" + base64.encodeToString(signature.statement()) + "\n"
                 + base64.encodeToString(signature.proof()) + "\n";
         try {
-            SecretFiles.write(SecretFiles.Content.open(files.resolveSibling(FILE), text));
+            SecretFiles.write(SecretFiles.Content.worldReadable(files.resolveSibling(FILE), text));
         } catch (IOException e) {
             LOG.warn("cannot store the signature of a release: {}", e.getMessage());
         }
@@ -45,8 +45,8 @@ public record ReleaseSignature(TransferSignature signature, int chunkBytes) {
             TransferSignature signature = new TransferSignature(
                     Base64.getDecoder().decode(lines.get(1)),
                     Base64.getDecoder().decode(lines.get(2)));
-            return Optional.of(new ReleaseSignature(
-                    signature, (int) Statement.decode(signature.statement()).chunkBytes()));
+            return Optional.of(new ReleaseSignature(signature, (int)
+                    TransferStatement.decode(signature.statement()).chunkBytes()));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {

@@ -17,7 +17,7 @@ final class SignatureRenewal implements Runnable {
     private TransferSignature last;
 
     /**
-     * @param statement is signed again with its original expiry, so that no signature outlives the entry in {@link SignedOrders}
+     * @param statement is signed again with its original expiry, so that no signature outlives the entry in {@link ReplayGuard}
      * that prevents its replay
      */
     SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
@@ -31,13 +31,13 @@ final class SignatureRenewal implements Runnable {
     @Override
     public synchronized void run() {
         Signer own = tls.signer();
-        if (hasOtherAuthority(own.chain())) {
+        if (hasMovedToOtherCa(own.chain())) {
             last = new TransferSignature(statement, own.sign(statement).encode());
             publish.accept(last);
         }
     }
 
-    private boolean hasOtherAuthority(List<X509Certificate> own) {
+    private boolean hasMovedToOtherCa(List<X509Certificate> own) {
         List<X509Certificate> former;
         try {
             former = Proof.decode(last.proof()).chain();

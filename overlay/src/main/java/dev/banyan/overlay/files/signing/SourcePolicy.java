@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.signing;
 
-import dev.banyan.overlay.engine.bulk.SourceCheck;
+import dev.banyan.overlay.engine.bulk.AuthenticityCheck;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
@@ -42,12 +42,12 @@ public final class SourcePolicy {
     private final SourceSettings settings;
     private final String cluster;
     private final Optional<NodeTls> tls;
-    private final SignedOrders orders;
+    private final ReplayGuard replayGuard;
     private final InstantSource clock;
 
     /**
      * @param tls empty if this node neither signs nor verifies
-     * @param directory stores the state of {@link SignedOrders}; empty to keep that state in memory
+     * @param directory stores the state of {@link ReplayGuard}; empty to keep that state in memory
      */
     public SourcePolicy(
             SourceSettings settings,
@@ -58,28 +58,28 @@ public final class SourcePolicy {
         this.settings = settings;
         this.cluster = cluster;
         this.tls = tls;
-        this.orders = new SignedOrders(directory, clock);
+        this.replayGuard = new ReplayGuard(directory, clock);
         this.clock = clock;
     }
 
-    private static boolean isSigned(TransferHeader header) {
+    private static boolean needsSignature(TransferHeader header) {
         return !header.isOpen() && header.kind().sendsChunks();
     }
 
     /** Signs a transfer of this node; empty without certificates, and for downloads and dry runs. Takes about a millisecond. */
-    public Optional<TransferSignature> sign(String group, TransferHeader exact, byte[] digest) {
-        return tls.filter(own -> isSigned(exact)).map(own -> {
+    public Optional<TransferSignature> sign(String group, TransferHeader finalHeader, byte[] digest) {
+        return tls.filter(own -> needsSignature(finalHeader)).map(own -> {
             Signer signer = own.signer();
-            byte[] statement = statement(group, exact, digest, signer);
+            byte[] statement = statement(group, finalHeader, digest, signer);
             return new TransferSignature(statement, signer.sign(statement).encode());
         });
     }
 
-    private byte[] statement(String group, TransferHeader exact, byte[] digest, Signer signer) {
-        return Statement.of(
+    private byte[] statement(String group, TransferHeader finalHeader, byte[] digest, Signer signer) {
+        return TransferStatement.of(
                         cluster,
                         group,
-                        exact,
+                        finalHeader,
                         digest,
                         signer.certificate().getNotAfter().toInstant())
                 .encode();
@@ -96,8 +96,8 @@ public final class SourcePolicy {
             Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
 
     /** Publishes the signature of a transfer of this node, and a new signature whenever this node moves to another CA. */
-    public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
-        Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, exact, digest));
+    public void keepSigned(String group, TransferHeader finalHeader, byte[] digest, Outgoing transfer) {
+        Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, finalHeader, digest));
         first.ifPresent(transfer.publish());
         if (first.isPresent()
                 && tls.isPresent()
@@ -106,7 +106,7 @@ public final class SourcePolicy {
                         .isEmpty()) {
             NodeTls own = tls.get();
             byte[] statement = transfer.presigned().isPresent()
-                    ? statement(group, exact, digest, own.signer())
+                    ? statement(group, finalHeader, digest, own.signer())
                     : first.get().statement();
             SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
             own.watch(renewal, transfer.ended());
@@ -117,7 +117,8 @@ public final class SourcePolicy {
     /** Whether this node may sign a stored version again. It must not vouch for a version whose signer has been revoked. */
     private static boolean mayRenew(TransferSignature stored, PeerTrust trust) {
         try {
-            return trust.covering(Proof.decode(stored.proof()).signer()).isEmpty();
+            return trust.revocationsCovering(Proof.decode(stored.proof()).signer())
+                    .isEmpty();
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -138,22 +139,22 @@ public final class SourcePolicy {
      * @param isRepeat whether the transfer is known to have taken effect earlier
      */
     public Optional<Verification> verification(String group, TransferHeader header, BooleanSupplier isRepeat) {
-        return tls.isPresent() && isSigned(header)
+        return tls.isPresent() && needsSignature(header)
                 ? Optional.of(new Verification(group, header, isRepeat))
                 : Optional.empty();
     }
 
-    private record Accepted(TransferSignature signature, SignedOrders.Verified verified) {}
+    private record Accepted(TransferSignature signature, ReplayGuard.Verified verified) {}
 
     /** The verification of one transfer. */
-    public final class Verification implements SourceCheck {
+    public final class Verification implements AuthenticityCheck {
         private final String group;
         private final TransferHeader header;
         private final BooleanSupplier isRepeat;
         private final Set<TransferSignature> signatures = new CopyOnWriteArraySet<>();
         private final CompletableFuture<Boolean> decidable = new CompletableFuture<>();
         private volatile boolean isAwaited;
-        private volatile Optional<TransferSignature> release = Optional.empty();
+        private volatile Optional<TransferSignature> releaseSignature = Optional.empty();
         private volatile boolean isVerified;
 
         private Verification(String group, TransferHeader header, BooleanSupplier isRepeat) {
@@ -164,13 +165,13 @@ public final class SourcePolicy {
 
         /** Adds a signature that has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
         public void signed(TransferSignature received) {
-            if (signatures.add(received) && isAwaited && !isOfUntrustedAuthority(received)) {
+            if (signatures.add(received) && isAwaited && !isFromUntrustedCa(received)) {
                 decidable.complete(true);
             }
         }
 
         /** A signature from an untrusted CA does not reject the transfer yet, because a renewed signature may be on its way. */
-        private boolean isOfUntrustedAuthority(TransferSignature signature) {
+        private boolean isFromUntrustedCa(TransferSignature signature) {
             try {
                 return !tls.orElseThrow()
                         .trust()
@@ -180,27 +181,27 @@ public final class SourcePolicy {
             }
         }
 
-        /** Whether {@link #commit} has found the signature valid. */
+        /** Whether {@link #commitIfAuthentic} has found the signature valid. */
         public boolean isVerified() {
             return isVerified;
         }
 
-        /** The verified signature of the release that brought this content; empty before {@link #commit}, and for other kinds. */
-        public Optional<TransferSignature> release() {
-            return release;
+        /** The verified signature of the release that brought this content; empty before {@link #commitIfAuthentic}, and for other kinds. */
+        public Optional<TransferSignature> releaseSignature() {
+            return releaseSignature;
         }
 
         @Override
-        public CompletableFuture<?> ready() {
+        public CompletableFuture<?> whenReady() {
             isAwaited = true;
-            if (!signatures.stream().allMatch(this::isOfUntrustedAuthority)) {
+            if (!signatures.stream().allMatch(this::isFromUntrustedCa)) {
                 decidable.complete(true);
             }
             return decidable.completeOnTimeout(
                     false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        /** Whether a transfer without content is authentic. Call after {@link #ready} has completed. Blocks briefly. */
+        /** Whether a transfer without content is authentic. Call after {@link #whenReady} has completed. Blocks briefly. */
         public boolean isAuthentic() {
             try {
                 verify(header, new byte[0]);
@@ -211,22 +212,23 @@ public final class SourcePolicy {
         }
 
         @Override
-        public void commit(TransferHeader exact, byte[] digest, Step step) throws StoreException {
+        public void commitIfAuthentic(TransferHeader finalHeader, byte[] digest, CommitAction step)
+                throws StoreException {
             Accepted accepted;
             try {
-                accepted = verify(exact, digest);
+                accepted = verify(finalHeader, digest);
             } catch (StoreException e) {
                 LOG.warn("{} ({}): {}", header.fileName(), header.id(), e.getMessage());
                 throw e;
             }
             isVerified = true;
-            SignedOrders.Verified verified = accepted.verified();
-            release = Optional.of(accepted.signature())
+            ReplayGuard.Verified verified = accepted.verified();
+            releaseSignature = Optional.of(accepted.signature())
                     .filter(known -> verified.statement().isRelease());
             if (header.kind().isRequestedCopy()) {
                 step.run();
             } else {
-                orders.advance(
+                replayGuard.runUnlessReplay(
                         verified,
                         tls.orElseThrow().trust(),
                         header.kind().isDirectory() || isRepeat.getAsBoolean(),
@@ -235,13 +237,13 @@ public final class SourcePolicy {
         }
 
         /** One valid signature is enough. Otherwise, throws the failure of the first signature, preferring those from a trusted CA. */
-        private Accepted verify(TransferHeader exact, byte[] digest) throws StoreException {
+        private Accepted verify(TransferHeader finalHeader, byte[] digest) throws StoreException {
             List<StoreException> failures = new ArrayList<>();
             for (TransferSignature signature : signatures.stream()
-                    .sorted(Comparator.comparing(this::isOfUntrustedAuthority))
+                    .sorted(Comparator.comparing(this::isFromUntrustedCa))
                     .toList()) {
                 try {
-                    return new Accepted(signature, verify(signature, exact, digest));
+                    return new Accepted(signature, verify(signature, finalHeader, digest));
                 } catch (StoreException e) {
                     failures.add(e);
                 }
@@ -249,17 +251,17 @@ public final class SourcePolicy {
             if (!failures.isEmpty()) {
                 throw failures.get(0);
             }
-            throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
+            throw rejected("no signature arrived within " + Durations.format(settings.signatureTimeout()) + "; "
                     + header.source().name()
                     + " has not signed it, or a relay withholds the signature");
         }
 
-        private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest)
+        private ReplayGuard.Verified verify(TransferSignature received, TransferHeader finalHeader, byte[] digest)
                 throws StoreException {
-            Statement signed;
+            TransferStatement signed;
             Proof proof;
             try {
-                signed = Statement.decode(received.statement());
+                signed = TransferStatement.decode(received.statement());
                 proof = Proof.decode(received.proof());
             } catch (IllegalArgumentException e) {
                 throw rejected("its signature is malformed");
@@ -267,12 +269,12 @@ public final class SourcePolicy {
             String source = signed.id().source();
             requireSigner(source, proof, received.statement());
             Instant expiry = Collections.min(List.of(Instant.ofEpochMilli(signed.validUntilMillis()), proof.expiry()));
-            Statement actual = Statement.of(cluster, group, exact, digest, expiry);
+            TransferStatement actual = TransferStatement.of(cluster, group, finalHeader, digest, expiry);
             Instant until = expiry.plus(EXPIRY_GRACE);
             boolean isSupply = header.kind().isRequestedCopy();
             // A stored version comes with the signature of its release, however old that is.
             if (!isSupply || !signed.isReleaseOf(actual)) {
-                Optional<String> difference = signed.difference(actual);
+                Optional<String> difference = signed.firstDifference(actual);
                 if (difference.isPresent()) {
                     throw rejected("its " + difference.get() + " differs from what " + source
                             + " has signed; a relay has altered it");
@@ -286,7 +288,7 @@ public final class SourcePolicy {
                 throw rejected(
                         "the version is signed only by " + source + ", which banyan.receive does not allow to send it");
             }
-            return new SignedOrders.Verified(signed, proof.signer(), until);
+            return new ReplayGuard.Verified(signed, proof.signer(), until);
         }
 
         private void requireSigner(String source, Proof proof, byte[] statement) throws StoreException {
@@ -298,13 +300,13 @@ public final class SourcePolicy {
             if (!names.contains(source) || !Names.NODE.matcher(source).matches()) {
                 throw rejected("it claims to come from " + source + ", but was signed by " + names);
             }
-            if (!trust.covering(proof.signer()).isEmpty()) {
+            if (!trust.revocationsCovering(proof.signer()).isEmpty()) {
                 throw rejected("the certificate of " + source + " has been revoked");
             }
         }
     }
 
     private static StoreException rejected(String reason) {
-        return StoreException.refused("rejected: " + reason);
+        return StoreException.nameRefused("rejected: " + reason);
     }
 }

@@ -34,7 +34,7 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
         try {
             senders = new NodeNames(from);
         } catch (IllegalArgumentException e) {
-            throw receive.bad("from", "must list node names, such as [\"build-1\"], but " + e.getMessage());
+            throw receive.invalid("from", "must list node names, such as [\"build-1\"], but " + e.getMessage());
         }
         return new SourceSettings(
                 senders,
@@ -47,6 +47,6 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
      * Whether a version that the source has sent or signed may be stored for a rollback, which then starts the hook.
      */
     boolean allowsVersionsOf(String source) {
-        return from.containsAll() ? hookFrom.isEmpty() || hookFrom.contains(source) : from.contains(source);
+        return from.matchesEveryNode() ? hookFrom.isEmpty() || hookFrom.contains(source) : from.contains(source);
     }
 }

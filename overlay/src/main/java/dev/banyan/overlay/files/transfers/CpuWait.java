@@ -9,7 +9,7 @@ final class CpuWait {
     private static final String STATISTICS = "thread-self/schedstat";
 
     /** A thread is starved if its wait for a CPU exceeds the elapsed time divided by this number. */
-    private static final int BUSY_PARTS = 8;
+    private static final int STARVATION_DIVISOR = 8;
 
     private final LongSupplier nanoClock;
     private final LongSupplier waitedNanos;
@@ -27,10 +27,10 @@ final class CpuWait {
     }
 
     /** Whether the thread was short of CPU time since the previous call. False for the first call, and on other systems. */
-    boolean wasBusy() {
+    boolean wasStarved() {
         long now = nanoClock.getAsLong();
         long waited = waitedNanos.getAsLong();
-        boolean busy = sampled && BUSY_PARTS * (waited - lastWaitedNanos) > now - lastNanos;
+        boolean busy = sampled && STARVATION_DIVISOR * (waited - lastWaitedNanos) > now - lastNanos;
         sampled = true;
         lastNanos = now;
         lastWaitedNanos = waited;

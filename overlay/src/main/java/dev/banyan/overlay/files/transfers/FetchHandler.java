@@ -12,20 +12,20 @@ import java.util.concurrent.CompletionStage;
 /** The callbacks through which {@link GroupTransfers} runs the transfers of shared downloads. On the group's event loop. */
 public interface FetchHandler {
     /** Called when the coordinator has chosen this node to supply content, from the origin or from its cache. */
-    void granted(CoordinatorEffect.FetchOrigin grant);
+    void onChosenAsSource(CoordinatorEffect.FetchOrigin grant);
 
     /** Looks for content that another member is about to download: in the cache or, if its client is authorized, in all local storage. */
     void lookUp(String key, boolean isAuthorized);
 
     /**
-     * Registers a transfer that starts on this node; {@link #run} follows.
+     * Registers a transfer that starts on this node; {@link #createRunner} follows.
      *
      * @param closed completes, on any thread, when the transfer has released its files
      * @return where the transfer reports its verified content
      */
     ContentSink started(TransferHeader header, CompletionStage<Void> closed);
 
-    TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer);
+    TransferRunner createRunner(TransferRunner.Wiring runner, TransferCore transfer);
 
     /** The coordinator has refused a transfer of this node, which may or may not carry downloaded content. */
     void refused(TransferId id, String reason);

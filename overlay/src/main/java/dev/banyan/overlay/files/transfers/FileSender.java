@@ -22,10 +22,10 @@ import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.ReleasePreflight;
 import dev.banyan.overlay.files.release.ReleaseSender;
 import dev.banyan.overlay.files.release.ReleaseStamps;
-import dev.banyan.overlay.files.release.Retention;
-import dev.banyan.overlay.files.release.Rollback;
+import dev.banyan.overlay.files.release.SentRollback;
 import dev.banyan.overlay.files.release.core.RollbackPlan;
 import dev.banyan.overlay.files.release.manifest.DirectoryContent;
 import dev.banyan.overlay.files.release.scan.AttributeCheck;
@@ -65,9 +65,9 @@ public final class FileSender implements ReleaseSender {
     private static final int LARGE_FILES_RATIO = 32_768;
 
     /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
-    private static final int RECIPIENTS_SHARE = 4;
+    private static final int RECIPIENT_BYTES_DIVISOR = 4;
 
-    private static final int NAMES_MAX = 1000;
+    private static final int SENT_NAMES_MAX = 1000;
     private static final int OWNER_ONLY = 0600;
 
     /** The members of the group, as far as this node knows them. */
@@ -90,19 +90,19 @@ public final class FileSender implements ReleaseSender {
     private final Members members;
     private final TransferTraces traces;
     private final ReleaseStamps stamps;
-    private final Retention retention;
+    private final ReleasePreflight retention;
     private final CompletableFuture<String> ended;
     private final Spool spool;
     private final PatchHandler.Offers patches;
     /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
-    private final Set<String> sentNames = BoundedMap.newSet(NAMES_MAX);
+    private final Set<String> sentNames = BoundedMap.newSet(SENT_NAMES_MAX);
 
     public FileSender(
             TransferWiring wiring,
             Announcer announcer,
             Members members,
             ReleaseStamps stamps,
-            Retention retention,
+            ReleasePreflight retention,
             PatchHandler.Offers patches) {
         this.patches = patches;
         this.wiring = wiring;
@@ -128,9 +128,9 @@ public final class FileSender implements ReleaseSender {
 
     /** Sends a file or a directory that the recipients store as {@code fileName}. */
     public Transfer send(Path file, String fileName, SendOptions options) {
-        requireMember(file.toString());
+        requireInGroup(file.toString());
         RecipientSet recipients = recipients(file.toString(), options);
-        requireName(fileName, NameRules.current().garbled(fileName));
+        failOnViolation(fileName, NameRules.current().remedyIfGarbled(fileName));
         requireFileName(fileName, file.toString());
         try {
             if (Files.isDirectory(file)) {
@@ -140,7 +140,7 @@ public final class FileSender implements ReleaseSender {
             SentFile sent = SentFile.open(file, options.directory().executable());
             OutgoingTransfer transfer =
                     begin(fileName, sent.content(), sent.content().metadata(), kind, recipients, options);
-            transfer.note(sent.notes());
+            transfer.addNotes(sent.notes());
             return transfer;
         } catch (StoreException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
@@ -156,7 +156,7 @@ public final class FileSender implements ReleaseSender {
     public Transfer sendWithWarnings(Path file, Optional<String> fileName, SendOptions options) {
         Transfer transfer = fileName.map(other -> send(file, other, options)).orElseGet(() -> send(file, options));
         if (transfer instanceof OutgoingTransfer outgoing && Files.isRegularFile(file)) {
-            outgoing.note(AttributeCheck.ofFile(file));
+            outgoing.addNotes(AttributeCheck.warningsForFile(file));
         }
         return transfer;
     }
@@ -173,12 +173,12 @@ public final class FileSender implements ReleaseSender {
             Optional<DirectoryHeader> directory,
             List<String> notes,
             SendOptions options) {
-        requireMember(fileName);
+        requireInGroup(fileName);
         RecipientSet recipients = recipients(fileName, options);
         TransferKind kind;
         if (directory.isPresent()) {
             IntSupplier check = retention.startCheck(fileName, recipients.members(), options);
-            long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
+            long stamp = options.rehearsal() ? 0 : stamps.nextForDirectory(fileName, recipients.members());
             int kept = check.getAsInt();
             DirectoryHeader read = directory.get();
             DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
@@ -188,7 +188,7 @@ public final class FileSender implements ReleaseSender {
         }
 
         OutgoingTransfer transfer = begin(fileName, content, content.metadata(), kind, recipients, options);
-        transfer.note(notes);
+        transfer.addNotes(notes);
         // A retained copy shortens the next upload on any network, and no application can overwrite an upload.
         transfer.retain();
         return transfer;
@@ -201,7 +201,7 @@ public final class FileSender implements ReleaseSender {
     /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */
     public void warnOfUnreachable(Transfer transfer, SendOptions options) {
         if (transfer instanceof OutgoingTransfer outgoing) {
-            outgoing.noteUnreachable(UnreachableNote.REPEAT.appendTo(
+            outgoing.setUnreachableNotes(UnreachableNote.REPEAT.appendTo(
                     List.of(), members.unreachable(options.receivers()), options.receivers()));
         }
     }
@@ -220,7 +220,7 @@ public final class FileSender implements ReleaseSender {
         IntSupplier kept = retention.startCheck(name, recipients.members(), options);
         // Take the stamp before the scan, so that a large release does not supersede a later one that begins during the
         // scan.
-        long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
+        long stamp = options.rehearsal() ? 0 : stamps.nextForDirectory(name, recipients.members());
         DirectoryOptions selection = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory,
@@ -232,31 +232,31 @@ public final class FileSender implements ReleaseSender {
                 spool.file(name));
         TransferKind kind = new TransferKind.Release(sent.header(), stamp);
         OutgoingTransfer transfer = begin(name, sent.content(), FileMetadata.UNKNOWN, kind, recipients, options);
-        transfer.note(sent.notes());
+        transfer.addNotes(sent.notes());
         return transfer;
     }
 
     @Override
     public Transfer rollBack(
             String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes) {
-        requireMember(name);
-        requireName(name, NameRules.current().violation(name));
+        requireInGroup(name);
+        failOnViolation(name, NameRules.current().violation(name));
         NodeId self = wiring.self();
         RecipientSet recipients =
                 selection.equals(List.of(self.name())) ? new RecipientSet(selection) : recipients(name, options);
-        TransferKind kind =
-                TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
-        SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
+        TransferKind kind = TransferKind.Rollback.to(
+                plan.version().manifest(), plan.offer(), stamps.nextForDirectory(name, selection));
+        SourceFile nothing = SourceFile.ofUnlinked(Path.of(name), spool.file(name), 0);
         TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        transfer.markAsRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
-        transfer.note(notes);
+        transfer.markAsRollback(new SentRollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
+        transfer.addNotes(notes);
         return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
     }
 
     @Override
-    public Transfer supply(String fileName, SentDirectory version, Path name, List<String> to) {
-        requireMember(fileName, version.content());
+    public Transfer sendStoredVersion(String fileName, SentDirectory version, Path name, List<String> to) {
+        requireInGroup(fileName, version.content());
         // Marks the name as sent, which selects small chunks: the recipients probably have another version.
         recordSend(fileName, false);
         TransferHeader header = header(
@@ -264,7 +264,7 @@ public final class FileSender implements ReleaseSender {
                 version.content(),
                 FileMetadata.UNKNOWN,
                 new TransferKind.Supply(version.header()),
-                fitting(to, String.join(",", to)),
+                announceableRecipients(to, String.join(",", to)),
                 SendOptions.defaults());
         OutgoingTransfer transfer = new OutgoingTransfer(
                 version.signature()
@@ -272,10 +272,10 @@ public final class FileSender implements ReleaseSender {
                         .orElse(header),
                 wiring);
         version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
-        patches.supplying(transfer.header(), version.content(), name);
+        patches.offerForSupply(transfer.header(), version.content(), name);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
-                inline(version.content()),
+                inlineContent(version.content()),
                 SendOptions.defaults().allowing(Allow.UNREACHABLE));
     }
 
@@ -292,23 +292,23 @@ public final class FileSender implements ReleaseSender {
             SendOptions options,
             ControlSystem system,
             Consumer<Transfer> begun) {
-        return spool.take(fileName, content, system, pipedSender(fileName, options, begun))
+        return spool.consume(fileName, content, system, pipedSender(fileName, options, begun))
                 .thenApply(transfer -> transfer);
     }
 
     /** Sends piped input while this thread reads it, and returns at its end. */
     public Transfer send(String fileName, InputStream content, SendOptions options) {
         Objects.requireNonNull(content, "content");
-        return spool.take(fileName, content, pipedSender(fileName, options, begun -> {}));
+        return spool.consume(fileName, content, pipedSender(fileName, options, begun -> {}));
     }
 
     private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> begun) {
-        requireMember(fileName);
+        requireInGroup(fileName);
         if (options.rehearsal()) {
             throw new OverlayException("a dry run is not possible with piped input; send a file instead");
         }
         requireFileName(fileName, "piped input");
-        requireName(fileName, NameRules.current().violation(fileName));
+        failOnViolation(fileName, NameRules.current().violation(fileName));
         RecipientSet recipients = recipients(fileName, options);
         // Take the stamp now, so that slow input does not supersede a later send that begins before its first chunk is
         // complete.
@@ -319,7 +319,7 @@ public final class FileSender implements ReleaseSender {
 
             @Override
             public OutgoingTransfer begin(StreamedFile stream) {
-                requireMember(fileName, stream);
+                requireInGroup(fileName, stream);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
                         new GroupTransfers.Sending(
                                 null, stream, transfer(fileName, stream, metadata, recipients, stamp)),
@@ -331,7 +331,7 @@ public final class FileSender implements ReleaseSender {
 
             @Override
             public OutgoingTransfer begin(SourceFile whole) {
-                requireMember(fileName, whole);
+                requireInGroup(fileName, whole);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
                         fileName, whole, metadata, new TransferKind.File(stamp), recipients, options));
                 begun.accept(transfer);
@@ -340,11 +340,11 @@ public final class FileSender implements ReleaseSender {
         };
     }
 
-    private void requireMember(String fileName, ChunkFile content) {
+    private void requireInGroup(String fileName, ChunkFile content) {
         if (ended.isDone()) {
-            wiring.factory().abandon(content);
+            wiring.factory().closeUnsent(content);
         }
-        requireMember(fileName);
+        requireInGroup(fileName);
     }
 
     private OutgoingTransfer transfer(
@@ -364,7 +364,7 @@ public final class FileSender implements ReleaseSender {
     }
 
     private OverlayException abandon(SourceContent source, String message, Exception cause) {
-        wiring.factory().abandon(source);
+        wiring.factory().closeUnsent(source);
         return new OverlayException(message, cause);
     }
 
@@ -376,13 +376,13 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    private static void requireName(String fileName, Optional<String> violation) {
+    private static void failOnViolation(String fileName, Optional<String> violation) {
         if (violation.isPresent()) {
             throw new OverlayException("cannot send '" + fileName + "': " + violation.get());
         }
     }
 
-    private void requireMember(String fileName) {
+    private void requireInGroup(String fileName) {
         if (ended.isDone()) {
             throw new OverlayException(
                     "cannot send " + fileName + " to group " + wiring.group().name() + ": " + ended.join());
@@ -390,13 +390,13 @@ public final class FileSender implements ReleaseSender {
     }
 
     /** Fails and closes the content if it is empty, unless the options allow that. */
-    private void requireContent(
+    private void requireNotEmpty(
             String fileName, SourceContent source, Optional<DirectoryHeader> directory, SendOptions options) {
         try {
             if (!options.allowed().contains(Allow.EMPTY)
                     && (directory.isPresent()
-                            ? EmptyContent.isDirectory(source, directory.get())
-                            : EmptyContent.isFile(source))) {
+                            ? EmptyContent.isEmptyDirectory(source, directory.get())
+                            : EmptyContent.isEmptyFile(source))) {
                 throw new StoreException(
                         StoreException.Kind.IO,
                         "cannot send " + fileName + ": it is empty, so the members keep what they have; check "
@@ -426,13 +426,13 @@ public final class FileSender implements ReleaseSender {
             TransferKind kind,
             RecipientSet recipients,
             SendOptions options) {
-        requireContent(fileName, source, directoryOf(kind), options);
+        requireNotEmpty(fileName, source, directoryOf(kind), options);
         FileMetadata announced = kind.isDirectory() ? FileMetadata.UNKNOWN : withSecretMode(source, metadata);
         TransferHeader header = header(fileName, source, announced, kind, recipients, options);
 
-        Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
+        Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inlineContent(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        patches.sending(transfer, source, options.limitBitsPerSecond());
+        patches.offerForSend(transfer, source, options.limitBitsPerSecond());
         return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 
@@ -441,12 +441,12 @@ public final class FileSender implements ReleaseSender {
         if (options.allowed().contains(Allow.UNREACHABLE)) {
             warnOfUnreachable(transfer, options);
         } else {
-            transfer.expect(members.unreachable(options.receivers()));
+            transfer.setUnreachableRecipients(members.unreachable(options.receivers()));
         }
         if (options.allowed().contains(Allow.SKIPPED_HOOK)) {
             transfer.allowSkippedHooks();
         }
-        traces.sends(transfer.header());
+        traces.startSendSpan(transfer.header());
         var unused = transfer.completion().whenComplete((result, failure) -> {
             if (failure != null) {
                 traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
@@ -465,7 +465,7 @@ public final class FileSender implements ReleaseSender {
     }
 
     /** The content of a file that is small enough to be part of its announcement. */
-    private Optional<InlineContent> inline(SourceContent source) {
+    private Optional<InlineContent> inlineContent(SourceContent source) {
         long bytes = source.sizeBytes();
         if (bytes == 0 || bytes > wiring.group().host().settings().directory().inlineMax()) {
             return Optional.empty();
@@ -499,11 +499,11 @@ public final class FileSender implements ReleaseSender {
             throw new OverlayException("cannot send " + fileName + " to "
                     + wiring.self().name() + ": it is the source; select other members");
         }
-        return fitting(others, Recipients.describe(options.receivers()));
+        return announceableRecipients(others, Recipients.describe(options.receivers()));
     }
 
     /** The recipients as a list of names or, if the names do not fit into an announcement, as a {@link RecipientSet#selection}. */
-    private RecipientSet fitting(List<String> names, String description) {
+    private RecipientSet announceableRecipients(List<String> names, String description) {
         return bytesOf(names) <= recipientBytesMax()
                 ? new RecipientSet(names)
                 : RecipientSet.selection(names, description);
@@ -516,7 +516,7 @@ public final class FileSender implements ReleaseSender {
     }
 
     private int recipientBytesMax() {
-        return wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
+        return wiring.group().host().settings().controlBytesMax() / RECIPIENT_BYTES_DIVISOR;
     }
 
     /** Creates an unnamed temporary file for a manifest. */
@@ -525,24 +525,24 @@ public final class FileSender implements ReleaseSender {
     }
 
     private int stripes(long fileBytes, RecipientSet recipients) {
-        return recipients.areAll()
+        return recipients.includesEveryone()
                 ? settings.stripesFor(fileBytes, members.count() - 1)
-                : settings.stripesForSome(fileBytes, recipients.size());
+                : settings.stripesForSelected(fileBytes, recipients.size());
     }
 
     private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
-        return recipients.areAll()
+        return recipients.includesEveryone()
                 && isFastLan(options)
                 && (wiring.group().host().isOnLoopback()
                         || wiring.factory().smallFiles().isUplinkFast())
-                && SmallFiles.includes(fileBytes, settings.fanOut());
+                && SmallFilePolicy.isSmall(fileBytes, settings.fanOut());
     }
 
     /** Whether the members are on a LAN that is neither limited nor known to be slow. */
     private boolean isFastLan(SendOptions options) {
         return options.limitBitsPerSecond() == 0
                 && members.areOnLan()
-                && wiring.factory().sendsFast();
+                && wiring.factory().isSendingUnrestricted();
     }
 
     /** The size of the manifest, or the whole size if the content has no separate manifest, as with an upload. */
@@ -550,10 +550,10 @@ public final class FileSender implements ReleaseSender {
         return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
     }
 
-    private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients, SendOptions options) {
+    private int chunkBytesForFirstSend(long fileBytes, int stripes, RecipientSet recipients, SendOptions options) {
         return isFastLan(options)
                 ? settings.preferredChunkBytesOnLan(
-                        fileBytes, stripes, recipients.areAll() ? members.count() - 1 : recipients.size())
+                        fileBytes, stripes, recipients.includesEveryone() ? members.count() - 1 : recipients.size())
                 : settings.preferredChunkBytes(fileBytes, stripes);
     }
 
@@ -584,15 +584,15 @@ public final class FileSender implements ReleaseSender {
         try {
             boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
             int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
-            boolean isAgain = recordSend(fileName, options.rehearsal())
+            boolean wasSentBefore = recordSend(fileName, options.rehearsal())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
-            int preferred = isAgain
-                    ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes, isFastLan(options))
+            int preferred = wasSentBefore
+                    ? settings.preferredChunkBytesForDelta(source.sizeBytes(), stripes, isFastLan(options))
                     : isSmall
-                            ? SmallFiles.chunkBytes(source.sizeBytes())
-                            : firstChunkBytes(source.sizeBytes(), stripes, recipients, options);
-            boolean isCapped =
-                    kind.isDirectory() && (isAgain || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
+                            ? SmallFilePolicy.chunkBytes(source.sizeBytes())
+                            : chunkBytesForFirstSend(source.sizeBytes(), stripes, recipients, options);
+            boolean isCapped = kind.isDirectory()
+                    && (wasSentBefore || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.AuthenticityCheck;
 import dev.banyan.overlay.engine.bulk.ContentSink;
 import dev.banyan.overlay.engine.bulk.PatchSupplier;
-import dev.banyan.overlay.engine.bulk.SourceCheck;
 import dev.banyan.overlay.engine.bulk.TransferListener;
 import dev.banyan.overlay.engine.bulk.TransferRunner;
 import dev.banyan.overlay.engine.bulk.TransferSample;
@@ -78,7 +78,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         void abandon(TransferFactory factory) {
             ChunkFile content = stream == null ? file : stream;
             if (content != null) {
-                factory.abandon(content);
+                factory.closeUnsent(content);
             }
         }
     }
@@ -96,9 +96,9 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
 
-    private boolean knowsOffers;
+    private boolean areAllOffersKnown;
     /** Called when the last transfer has closed; null until {@link #close}. */
-    private @Nullable Runnable afterLast;
+    private @Nullable Runnable onAllClosed;
 
     private String endReason = "";
 
@@ -121,13 +121,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     @Override
     public void send(Sending send, Optional<InlineContent> content, long limitBitsPerSecond) {
-        if (afterLast != null) {
+        if (onAllClosed != null) {
             abandon(send, endReason);
             return;
         }
         TransferHeader header = send.transfer().header();
         sending.put(header.id(), send);
-        wiring.tell((coordinator, now) -> coordinator.send(now, header, limitBitsPerSecond, content));
+        wiring.tellCoordinator((coordinator, now) -> coordinator.send(now, header, limitBitsPerSecond, content));
     }
 
     private void ifRunning(TransferId id, Consumer<Run> action) {
@@ -142,7 +142,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     /** Samples a transfer; {@link TransferSample#NONE} if it does not run here. Never completes if the session ends first. Any thread. */
     public CompletionStage<TransferSample> sample(TransferId id) {
         CompletableFuture<TransferSample> sample = new CompletableFuture<>();
-        group.later(() -> {
+        group.runOnLoop(() -> {
             Run run = running.get(id);
             if (run == null) {
                 sample.complete(TransferSample.NONE);
@@ -151,28 +151,28 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             }
         });
         // Encoding the response must not delay the transfer.
-        return Callbacks.handOver(sample);
+        return Callbacks.onCallbackThread(sample);
     }
 
     // ---- tree links
 
     @Override
-    public TransferMessage traced(TransferMessage message) {
-        return history.traces().traced(message);
+    public TransferMessage withTraceContext(TransferMessage message) {
+        return history.traces().withTraceContext(message);
     }
 
     @Override
-    public void announced(TransferHeader header) {
+    public void transferAnnounced(TransferHeader header) {
         releases.stamps().observe(header.stamp().millis());
-        if (!knowsOffers && header.isWorthReusing()) {
+        if (!areAllOffersKnown && header.isWorthReusing()) {
             patches.missedOffer(header);
         }
     }
 
     @Override
-    public void offersKnown(boolean known) {
-        knowsOffers = known;
-        releases.stamps().knowsOffers(known);
+    public void setOffersKnown(boolean known) {
+        areAllOffersKnown = known;
+        releases.stamps().setOffersKnown(known);
     }
 
     // ---- bulk links
@@ -202,7 +202,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         return group.core()
                 .otherSiteOf(run.runner().header().id(), peer)
                 .map(site -> run.runner()
-                        .crossSiteListener(peer, role, site, wiring.factory().crossSiteLimit()))
+                        .crossSiteLinkListener(
+                                peer, role, site, wiring.factory().crossSiteLimit()))
                 .orElseGet(() -> run.runner().linkListener(peer, role));
     }
 
@@ -223,8 +224,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Run run = running.get(id);
         Optional<InetSocketAddress> address = parsed(peer, dataAddress);
         if (run == null || address.isEmpty()) {
-            wiring.tell((coordinator, now) ->
-                    coordinator.bulkLinkClosed(now, id, peer, TransferCoordinator.Closing.ORDERLY));
+            wiring.tellCoordinator((coordinator, now) ->
+                    coordinator.bulkLinkClosed(now, id, peer, TransferCoordinator.BulkLinkCloseReason.ORDERLY));
             return;
         }
         group.host()
@@ -259,8 +260,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         TransferHeader header = effect.header();
         TransferCore core = group.core().newTransfer(effect);
         if (effect.learntFrom().isEmpty()) {
-            history.traces().sends(header);
-        } else if (!header.isRelayedOnlyBy(self) && !KindHandlers.isOwnSend(header, self)) {
+            history.traces().startSendSpan(header);
+        } else if (!header.allowsOnlyRelaying(self) && !KindHandlers.isOwnSend(header, self)) {
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
@@ -269,13 +270,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         TransferRunner runner = wiring.factory()
                 .start(
                         listener,
-                        storage.directories().reportingTo(listener.completion),
+                        storage.directories().withActivationListener(listener.completion),
                         listener.closed,
                         parts -> createRunner(parts, core, effect.content(), listener));
         running.put(header.id(), new Run(runner, listener));
-        handler.record(send != null);
-        if (send != null && send.transfer().includesSelf()) {
-            rollBackHere(send.transfer());
+        handler.addToHistory(send != null);
+        if (send != null && send.transfer().isRollbackIncludingSelf()) {
+            applyRollbackLocally(send.transfer());
         }
     }
 
@@ -294,10 +295,10 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 parts, core, content, listener.completion, listener.settled, listener.verification));
     }
 
-    private void rollBackHere(OutgoingTransfer transfer) {
-        releases.rollBackHere(
+    private void applyRollbackLocally(OutgoingTransfer transfer) {
+        releases.rollBackLocally(
                 transfer.header(),
-                state -> group.later(() -> {
+                state -> group.runOnLoop(() -> {
                     if (!transfer.isDone()) {
                         transfer.ownState(state).ifPresent(others -> resultsChanged(transfer, others));
                     }
@@ -319,12 +320,12 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     @Override
-    public void planned(CoordinatorEffect.Planned effect) {
-        ifRunning(effect.id(), run -> run.runner().planned(effect.parents()));
+    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
+        ifRunning(effect.id(), run -> run.runner().setPlannedParents(effect.parents()));
     }
 
     @Override
-    public void limited(CoordinatorEffect.Limited effect) {
+    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
@@ -334,8 +335,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     @Override
-    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        ifRunning(effect.id(), run -> run.runner().crossSiteLimited(effect.bitsPerSecond()));
+    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
+        ifRunning(effect.id(), run -> run.runner().setCrossSiteLimit(effect.bitsPerSecond()));
     }
 
     @Override
@@ -344,7 +345,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     @Override
-    public void signed(CoordinatorEffect.Signed effect) {
+    public void verifySignature(CoordinatorEffect.VerifySignature effect) {
         ifRunning(effect.id(), run -> run.listener().verification.ifPresent(check -> check.signed(effect.signature())));
     }
 
@@ -382,11 +383,11 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (run != null && outcome.isPresent()) {
             // Recount now: results can arrive before the next periodic snapshot, and the reported counters are final
             // after them.
-            record(id, run.runner().recount());
+            record(id, run.runner().snapshotWithCurrentCounts());
         }
         Sending send = sending.get(id);
         if (send == null) {
-            outcome.ifPresent(known -> history.results(id, known));
+            outcome.ifPresent(known -> history.recordResults(id, known));
         } else {
             outcome.ifPresent(known -> resultsChanged(send.transfer(), known));
         }
@@ -396,12 +397,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         history.snapshot(id, snapshot);
         Sending send = sending.get(id);
         if (send != null) {
-            send.transfer().sent(snapshot.sentBytes());
+            send.transfer().updateBytesSent(snapshot.sentBytes());
         }
     }
 
     private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
-        history.results(transfer.header().id(), transfer.membersAhead(), transfer.counted(others));
+        history.recordResults(
+                transfer.header().id(), transfer.membersWithClockAhead(), transfer.adjustedOutcome(others));
         transfer.update(others);
     }
 
@@ -409,28 +411,28 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     public void makePlan(CoordinatorEffect.MakePlan effect) {
         PlannerThread.run(
                 effect.job(),
-                fault -> group.later(() -> {
+                fault -> group.runOnLoop(() -> {
                     if (fault != null) {
                         // On the event loop, this fails the session.
                         throw fault;
                     }
-                    wiring.tell((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job()));
+                    wiring.tellCoordinator((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job()));
                 }));
     }
 
     @Override
     public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        fetches.get().granted(effect);
+        fetches.get().onChosenAsSource(effect);
     }
 
     @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {
+    public void searchCache(CoordinatorEffect.SearchCache effect) {
         fetches.get().lookUp(effect.key(), effect.isAuthorized());
     }
 
     @Override
     public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
-        afterLast = done;
+        onAllClosed = done;
         fetches.whenStarted(started -> started.close(localReason));
         endReason = localReason;
         for (Run run : running.values()) {
@@ -447,8 +449,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     private void finishIfClosed() {
-        if (afterLast != null && running.isEmpty()) {
-            afterLast.run();
+        if (onAllClosed != null && running.isEmpty()) {
+            onAllClosed.run();
         }
     }
 
@@ -475,7 +477,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
             this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
-            this.verification = header.isRelayedOnlyBy(self) || handler.isAuthorised()
+            this.verification = header.allowsOnlyRelaying(self) || handler.isAuthorisedByRecord()
                     ? Optional.empty()
                     : wiring.sources().verification(group.name(), header, completion::isRepeat);
             this.presigned = Optional.ofNullable(sending.get(id))
@@ -487,15 +489,16 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public SourceCheck sourceCheck() {
-            return verification.isPresent() ? verification.get() : SourceCheck.NONE;
+        public AuthenticityCheck authenticityCheck() {
+            return verification.isPresent() ? verification.get() : AuthenticityCheck.NONE;
         }
 
         @Override
-        public void digested(TransferHeader exact, byte[] digest) {
+        public void contentDigestKnown(TransferHeader exact, byte[] digest) {
             SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
                     presigned,
-                    signature -> wiring.tellLater((coordinator, now) -> coordinator.signed(now, id, signature)),
+                    signature -> wiring.tellCoordinatorLater(
+                            (coordinator, now) -> coordinator.distributeSignature(now, id, signature)),
                     closed);
             wiring.sources().keepSigned(group.name(), exact, digest, outgoing);
         }
@@ -506,45 +509,45 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public PatchSupplier patches() {
+        public PatchSupplier patchSupplier() {
             return patches.supplier(header);
         }
 
         @Override
-        public void measured(AccessRate rate) {
-            boolean busy = cpuWait.wasBusy();
+        public void accessRateMeasured(AccessRate rate) {
+            boolean busy = cpuWait.wasStarved();
             wiring.factory().smallFiles().measured(rate, busy);
-            wiring.tellLater((coordinator, now) -> coordinator.measured(now, id, rate, busy));
-            group.later(() -> patches.measured(rate));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.ratesMeasured(now, id, rate, busy));
+            group.runOnLoop(() -> patches.measured(rate));
         }
 
         @Override
         public void slotWanted(SiteSlot.Request request) {
-            wiring.tellLater((coordinator, now) -> coordinator.slotWanted(now, id, request));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.slotWanted(now, id, request));
         }
 
         @Override
-        public CommitGuard admission() {
-            return completion.admission();
+        public CommitGuard commitGuard() {
+            return completion.commitGuard();
         }
 
         @Override
-        public void naming(Path target, Path staged, boolean wasThere) throws StoreException {
+        public void beforeCommit(Path target, Path staged, boolean wasThere) throws StoreException {
             verification
-                    .flatMap(SourcePolicy.Verification::release)
+                    .flatMap(SourcePolicy.Verification::releaseSignature)
                     .ifPresent(signature -> ReleaseSignature.write(staged, signature));
-            completion.naming(target, staged, wasThere);
+            completion.beforeFileCommit(target, staged, wasThere);
         }
 
         @Override
         public void stateChanged(MemberState state) {
-            if (completion.isLeftAlone(state)) {
-                group.later(() -> history.receivedEarlier(id));
+            if (completion.isModifiedRepeat(state)) {
+                group.runOnLoop(() -> history.receivedEarlier(id));
             }
-            completion.stateChanged(state, this::tellState);
+            completion.stateChanged(state, this::reportState);
             if (state instanceof MemberState.Failed && completion.isRepeat()) {
                 // The transfer counts as received, but this node cannot serve its content.
-                linksWanted();
+                supplierLinksWanted();
             }
             if (state.isFinal()) {
                 settled.complete(
@@ -554,15 +557,15 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         private MemberState withSavings(MemberState state) {
             return state instanceof MemberState.Verified verified
-                    ? history.saved(id).map(verified::with).orElse(verified)
+                    ? history.savedBytes(id).map(verified::withSavings).orElse(verified)
                     : state;
         }
 
-        private void tellState(MemberState state) {
-            group.later(() -> {
+        private void reportState(MemberState state) {
+            group.runOnLoop(() -> {
                 history.stateChanged(id, state, completion.isUnchanged());
-                wiring.tell(
-                        (coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
+                wiring.tellCoordinator((coordinator, now) ->
+                        coordinator.localStateChanged(now, id, withSavings(completion.stateToReport(state))));
                 handler.stateChanged(state);
                 patches.stateChanged(header, state);
             });
@@ -570,52 +573,55 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void snapshot(TransferSnapshot snapshot) {
-            group.later(() -> record(id, snapshot));
+            group.runOnLoop(() -> record(id, snapshot));
         }
 
         @Override
-        public void streamEnded() {
-            wiring.tellLater((coordinator, now) -> coordinator.streamEnded(now, id));
+        public void pipedInputEnded() {
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.pipedInputEnded(now, id));
         }
 
         @Override
         public void linkOpened(NodeId peer) {
-            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
         }
 
         @Override
         public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
-            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
+            wiring.tellCoordinatorLater(
+                    (coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
         }
 
-        private static TransferCoordinator.Closing closing(LinkEnd end, boolean wasOpen) {
+        private static TransferCoordinator.BulkLinkCloseReason closing(LinkEnd end, boolean wasOpen) {
             if (end.peerAtFault()) {
-                return TransferCoordinator.Closing.PEER_AT_FAULT;
+                return TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT;
             }
             if (!wasOpen && end.peerUnreachable()) {
-                return TransferCoordinator.Closing.UNREACHABLE;
+                return TransferCoordinator.BulkLinkCloseReason.UNREACHABLE;
             }
-            return end.peerLost() ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
+            return end.peerLost()
+                    ? TransferCoordinator.BulkLinkCloseReason.LOST
+                    : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
         }
 
         @Override
-        public void linkDone(NodeId peer) {
-            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
+        public void linkNoLongerNeeded(NodeId peer) {
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
         }
 
         @Override
-        public void linksWanted() {
-            wiring.tellLater((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
+        public void supplierLinksWanted() {
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
         }
 
         @Override
-        public void peersWanted() {
-            wiring.tellLater((coordinator, now) -> coordinator.peersWanted(now, id));
+        public void pullPeersWanted() {
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.pullPeersWanted(now, id));
         }
 
         @Override
         public void parallelLinksWanted(NodeId peer) {
-            wiring.tellLater((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
         }
 
         @Override
@@ -625,7 +631,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             closed.complete(null);
             completion.offerEnded();
             settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));
-            group.later(() -> {
+            group.runOnLoop(() -> {
                 Run run = running.get(id);
                 // A later run of the same transfer may have replaced this one.
                 if (run != null && run.listener().equals(this)) {

@@ -33,12 +33,12 @@ interface KindHandler {
     TransferRunner createRunner(Start start);
 
     /** Whether a signed record already authorises the content, so that the source's signature is irrelevant. */
-    default boolean isAuthorised() {
+    default boolean isAuthorisedByRecord() {
         return false;
     }
 
     /** Adds the transfer to the history that operators see. */
-    void record(boolean isSource);
+    void addToHistory(boolean isSource);
 
     /** Opens the sink from which clients read the content while it arrives. {@code closed} completes when the runner has closed. */
     default ContentSink openSink(CompletableFuture<Void> closed) {

@@ -28,7 +28,7 @@ record KindHandlers(
         PatchHandler patches)
         implements TransferKind.Visitor<KindHandler> {
     KindHandler select() {
-        return header.isRelayedOnlyBy(wiring.self())
+        return header.allowsOnlyRelaying(wiring.self())
                 ? new RelayHandler(header.id(), wiring.settings().spool(), wiring.history())
                 : header.kind().accept(this);
     }
@@ -43,13 +43,13 @@ record KindHandlers(
         @Override
         public TransferRunner createRunner(Start start) {
             return start.core().header().bytesMin() > spool.bytesMax()
-                    ? TransferRunner.relay(start.parts(), start.core(), "it exceeds banyan.bulk.spool.limit")
-                    : TransferRunner.spool(
+                    ? TransferRunner.relayFromMemory(start.parts(), start.core(), "it exceeds banyan.bulk.spool.limit")
+                    : TransferRunner.relayViaTemporaryFile(
                             start.parts(), start.core(), spool.directory().orElseGet(Scratch::directory));
         }
 
         @Override
-        public void record(boolean isSource) {
+        public void addToHistory(boolean isSource) {
             history.relayStarted(id);
         }
     }
@@ -66,12 +66,12 @@ record KindHandlers(
 
     @Override
     public KindHandler fetched(TransferKind.Fetched kind) {
-        return PatchHandler.carriesPatch(header) ? new PatchCarrier() : new FetchedHandler();
+        return PatchHandler.carriesPatch(header) ? new PatchTransferHandler() : new DownloadHandler();
     }
 
     @Override
     public KindHandler release(TransferKind.Release kind) {
-        return new PushHandler();
+        return new ReceiveDirectoryHandler();
     }
 
     @Override
@@ -90,7 +90,7 @@ record KindHandlers(
     }
 
     /** Stores the content in the receive directory, or only relays it if there is none. */
-    private class PushHandler implements KindHandler {
+    private class ReceiveDirectoryHandler implements KindHandler {
         private final boolean isOwn = isOwnSend(header, wiring.self());
 
         /** The receive directory. Empty if there is none, or if this node sent the transfer, in any incarnation. */
@@ -100,12 +100,12 @@ record KindHandlers(
         public final TransferRunner createRunner(Start start) {
             Optional<String> refusal = directory.flatMap(path -> refusal());
             if (refusal.isPresent()) {
-                return TransferRunner.relay(start.parts(), start.core(), refusal.get());
+                return TransferRunner.relayFromMemory(start.parts(), start.core(), refusal.get());
             }
             String reason = isOwn ? "this node sent it before its restart" : ReceiveStorage.NO_DIRECTORY;
             return directory
                     .map(path -> receive(start, path))
-                    .orElseGet(() -> TransferRunner.relay(start.parts(), start.core(), reason));
+                    .orElseGet(() -> TransferRunner.relayFromMemory(start.parts(), start.core(), reason));
         }
 
         Optional<String> refusal() {
@@ -131,7 +131,7 @@ record KindHandlers(
 
         /** Omits this node's sends from before a restart: it only relays those, so they would be listed as failed even if delivered. */
         @Override
-        public void record(boolean isSource) {
+        public void addToHistory(boolean isSource) {
             if (isSource || !isOwn) {
                 wiring.history().started(header, isSource, listedDirectory());
             }
@@ -143,21 +143,22 @@ record KindHandlers(
     }
 
     /** Commits the file only if no later send of its name has taken effect. */
-    private final class FileHandler extends PushHandler {
+    private final class FileHandler extends ReceiveDirectoryHandler {
         @Override
         TransferRunner receive(Start start, Path path) {
-            start.completion().delivers(storage.files().announced(wiring.group().name(), path, header));
+            start.completion()
+                    .setFileDelivery(storage.files().announced(wiring.group().name(), path, header));
             return super.receive(start, path);
         }
     }
 
     /** Accepts only a version that this member has requested. */
-    private final class SupplyHandler extends PushHandler {
+    private final class SupplyHandler extends ReceiveDirectoryHandler {
         private final Optional<VersionSupply.Arrival> arrival =
                 directory.flatMap(path -> releases.supply().accept(header));
 
         @Override
-        public boolean isAuthorised() {
+        public boolean isAuthorisedByRecord() {
             return arrival.flatMap(VersionSupply.Arrival::contentId).isPresent();
         }
 
@@ -175,9 +176,10 @@ record KindHandlers(
         @Override
         TransferRunner receive(Start start, Path path) {
             if (arrival.isEmpty()) {
-                return TransferRunner.relay(start.parts(), start.core(), "this member has not requested that version");
+                return TransferRunner.relayFromMemory(
+                        start.parts(), start.core(), "this member has not requested that version");
             }
-            start.completion().requires(arrival.get().contentId());
+            start.completion().requireContentId(arrival.get().contentId());
             var unused = start.settled().thenAccept(arrival.get().ended());
             return super.receive(start, path);
         }
@@ -190,12 +192,12 @@ record KindHandlers(
     }
 
     /** Applies a rollback, after obtaining its version from another member if necessary. */
-    private final class RollbackHandler extends PushHandler {
+    private final class RollbackHandler extends ReceiveDirectoryHandler {
         @Override
         TransferRunner receive(Start start, Path path) {
             // A forged rollback must not make this member download anything.
             CompletableFuture<Boolean> isAuthentic = start.verification()
-                    .map(check -> check.ready().thenApplyAsync(done -> check.isAuthentic(), Callbacks.POOL))
+                    .map(check -> check.whenReady().thenApplyAsync(done -> check.isAuthentic(), Callbacks.POOL))
                     .orElseGet(() -> CompletableFuture.completedFuture(true));
             return receiveAfter(
                     isAuthentic.thenCompose(yes ->
@@ -205,7 +207,7 @@ record KindHandlers(
         }
     }
 
-    private final class DryRunHandler extends PushHandler {
+    private final class DryRunHandler extends ReceiveDirectoryHandler {
         private final TransferKind.DryRun kind;
 
         DryRunHandler(TransferKind.DryRun kind) {
@@ -223,20 +225,20 @@ record KindHandlers(
         }
 
         @Override
-        public void record(boolean isSource) {
+        public void addToHistory(boolean isSource) {
             // A dry run changes nothing, so it is not listed.
         }
     }
 
     /** Handles a transfer that carries a patch, which is distributed like a download but bypasses the cache. */
-    private final class PatchCarrier implements KindHandler {
+    private final class PatchTransferHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
             return patches.receive(start.parts(), start.core());
         }
 
         @Override
-        public void record(boolean isSource) {
+        public void addToHistory(boolean isSource) {
             wiring.history().started(header, isSource, Optional.empty());
         }
 
@@ -251,14 +253,14 @@ record KindHandlers(
         }
     }
 
-    private final class FetchedHandler implements KindHandler {
+    private final class DownloadHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
-            return fetches.get().run(start.parts(), start.core());
+            return fetches.get().createRunner(start.parts(), start.core());
         }
 
         @Override
-        public void record(boolean isSource) {
+        public void addToHistory(boolean isSource) {
             wiring.history().started(header, isSource, Optional.empty());
         }
 

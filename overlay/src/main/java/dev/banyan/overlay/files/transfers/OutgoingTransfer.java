@@ -14,7 +14,7 @@ import dev.banyan.overlay.engine.bulk.transfer.HookRun;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
-import dev.banyan.overlay.files.release.Rollback;
+import dev.banyan.overlay.files.release.SentRollback;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -40,23 +40,23 @@ public final class OutgoingTransfer implements Transfer {
     private final LongSupplier fileBytes;
 
     private final TransferWiring wiring;
-    private final Set<NodeId> membersAhead;
+    private final Set<NodeId> membersWithClockAhead;
     private final long startedNanos;
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
-    private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
+    private final CompletionStage<TransferResult> completion = Callbacks.onCallbackThread(result);
     private final CompletableFuture<Void> retention = new CompletableFuture<>();
     private volatile TransferProgress progress;
     private volatile long bytesSent;
-    private volatile @Nullable TransferOutcome latest;
-    private volatile Optional<Rollback> rollback = Optional.empty();
+    private volatile @Nullable TransferOutcome latestOutcome;
+    private volatile Optional<SentRollback> rollback = Optional.empty();
     /** This node's own state in a rollback. */
     private MemberState ownState = new MemberState.Receiving(0);
 
     private volatile List<String> notes = List.of();
     private volatile List<String> unreachableNotes = List.of();
-    private volatile List<String> expected = List.of();
+    private volatile List<String> unreachableRecipients = List.of();
     private volatile boolean allowsSkippedHooks;
-    private volatile Optional<String> skippedNote = Optional.empty();
+    private volatile Optional<String> relayOnlyNote = Optional.empty();
     private volatile Optional<TransferSignature> presigned = Optional.empty();
     private volatile long endNanos = Long.MAX_VALUE;
     private volatile String endReason = "";
@@ -70,14 +70,14 @@ public final class OutgoingTransfer implements Transfer {
         this.header = header;
         this.fileBytes = fileBytes;
         this.wiring = wiring;
-        this.membersAhead = RelayOnlyMembers.ahead(header, wiring.members());
+        this.membersWithClockAhead = RelayOnlyMembers.withClockAhead(header, wiring.members());
         this.startedNanos = wiring.nowNanos();
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
     }
 
-    /** See {@link RelayOnlyMembers#ahead}. */
-    Set<NodeId> membersAhead() {
-        return membersAhead;
+    /** See {@link RelayOnlyMembers#withClockAhead}. */
+    Set<NodeId> membersWithClockAhead() {
+        return membersWithClockAhead;
     }
 
     /** Sets the action that starts to copy the content, as a base for later versions. It must not block. */
@@ -101,22 +101,22 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public List<String> notes() {
-        return Stream.of(notes, unreachableNotes, skippedNote.stream().toList())
+        return Stream.of(notes, unreachableNotes, relayOnlyNote.stream().toList())
                 .flatMap(List::stream)
                 .toList();
     }
 
-    void note(List<String> sentences) {
+    void addNotes(List<String> sentences) {
         notes = Stream.concat(notes.stream(), sentences.stream()).toList();
     }
 
-    void noteUnreachable(List<String> sentences) {
+    void setUnreachableNotes(List<String> sentences) {
         unreachableNotes = sentences;
     }
 
     @Override
     public Savings savings() {
-        TransferOutcome outcome = latest;
+        TransferOutcome outcome = latestOutcome;
         return outcome == null ? Savings.NONE : SavingsSum.of(header, outcome);
     }
 
@@ -127,7 +127,7 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public List<MemberProgress> unfinished(int atMost) {
-        TransferOutcome outcome = latest;
+        TransferOutcome outcome = latestOutcome;
         return outcome == null
                 ? List.of()
                 : outcome.unverified().stream()
@@ -167,7 +167,7 @@ public final class OutgoingTransfer implements Transfer {
     @Override
     public void limit(long bitsPerSecond) {
         long limit = SendOptions.requireLimit(bitsPerSecond);
-        wiring.enqueue((coordinator, now) -> coordinator.limit(now, header.id(), limit));
+        wiring.enqueue((coordinator, now) -> coordinator.setRateLimit(now, header.id(), limit));
     }
 
     @Override
@@ -185,14 +185,14 @@ public final class OutgoingTransfer implements Transfer {
         return result.isDone();
     }
 
-    void sent(long bytes) {
+    void updateBytesSent(long bytes) {
         bytesSent = Math.max(bytesSent, bytes);
         updateProgress(fileBytes.getAsLong(), bytesSent, progress.done());
     }
 
     /** Counts these members as recipients, although they are not in the group. Call before the transfer begins. */
-    void expect(List<String> unreachable) {
-        expected = unreachable;
+    void setUnreachableRecipients(List<String> unreachable) {
+        unreachableRecipients = unreachable;
     }
 
     /** Call before the transfer begins. */
@@ -201,7 +201,7 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Call before the transfer begins. */
-    void markAsRollback(Rollback known) {
+    void markAsRollback(SentRollback known) {
         rollback = Optional.of(known);
     }
 
@@ -215,8 +215,8 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Whether this is a rollback that applies to this node too. */
-    boolean includesSelf() {
-        return rollback.filter(Rollback::includesSelf).isPresent();
+    boolean isRollbackIncludingSelf() {
+        return rollback.filter(SentRollback::includesSelf).isPresent();
     }
 
     @Override
@@ -227,21 +227,21 @@ public final class OutgoingTransfer implements Transfer {
     /** Records this node's own state in a rollback. Returns the other members' last results, to be passed to {@link #update} again. */
     synchronized Optional<TransferOutcome> ownState(MemberState state) {
         ownState = state;
-        return Optional.ofNullable(latest);
+        return Optional.ofNullable(latestOutcome);
     }
 
     /** Adds this node's rollback state and the unreachable recipients to the results, and removes skipped hooks if those are allowed. */
-    synchronized TransferOutcome counted(TransferOutcome others) {
-        TransferOutcome all = rollback.map(known -> known.results(others, ownState))
+    synchronized TransferOutcome adjustedOutcome(TransferOutcome others) {
+        TransferOutcome all = rollback.map(known -> known.combineResults(others, ownState))
                 .orElse(others)
-                .expecting(expected);
+                .withExpectedMembers(unreachableRecipients);
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 
-    private TransferOutcome ofRecipients(TransferOutcome others) {
-        TransferOutcome all = counted(others);
-        skippedNote = RelayOnlyMembers.note(header, membersAhead, all);
-        return RelayOnlyMembers.omit(header, membersAhead, all);
+    private TransferOutcome withoutRelayOnlyMembers(TransferOutcome others) {
+        TransferOutcome all = adjustedOutcome(others);
+        relayOnlyNote = RelayOnlyMembers.note(header, membersWithClockAhead, all);
+        return RelayOnlyMembers.omit(header, membersWithClockAhead, all);
     }
 
     /** Applies new results of the recipients, unless the transfer is done. */
@@ -249,8 +249,8 @@ public final class OutgoingTransfer implements Transfer {
         if (result.isDone()) {
             return;
         }
-        latest = others;
-        TransferOutcome outcome = ofRecipients(others);
+        latestOutcome = others;
+        TransferOutcome outcome = withoutRelayOnlyMembers(others);
         progress = RecipientResults.progress(fileBytes.getAsLong(), outcome, bytesSent);
         if (outcome.sourceFailure().isPresent()) {
             fail(outcome.sourceFailure().get());
@@ -264,7 +264,7 @@ public final class OutgoingTransfer implements Transfer {
         if (result.isDone() || outcome.complete()) {
             return;
         }
-        TransferOutcome known = ofRecipients(outcome);
+        TransferOutcome known = withoutRelayOnlyMembers(outcome);
         if (showsOnlySuccess(known)) {
             // The root's roster has not arrived, so the recipients that lack the file cannot be named.
             fail(reason);
@@ -278,7 +278,7 @@ public final class OutgoingTransfer implements Transfer {
         return outcome.verifiedCount() > 0
                 && outcome.unverified().isEmpty()
                 && outcome.absent().isEmpty()
-                && outcome.hooks().values().stream().allMatch(HookRun::worked);
+                && outcome.hooks().values().stream().allMatch(HookRun::succeeded);
     }
 
     private void updateProgress(long bytes, long sentBytes, boolean isDone) {

@@ -32,17 +32,17 @@ public interface PatchHandler {
          * Offers patches for a file or a release, and retains it as a base if later patches are likely to save time. The content
          * stays open until its transfer ends.
          */
-        void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
+        void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
         /** Offers patches for one of the stored versions of the directory {@code name}. */
-        void supplying(TransferHeader header, SourceContent content, Path name);
+        void offerForSupply(TransferHeader header, SourceContent content, Path name);
 
         /**
          * Offers patches for downloaded content.
          *
          * @param bases the cache keys of its earlier versions
          */
-        void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond);
+        void offerForDownload(TransferHeader header, List<String> bases, long limitBitsPerSecond);
 
         /** Withdraws the offer for a transfer that will not be announced. Does not block. */
         void withdraw(TransferId id);

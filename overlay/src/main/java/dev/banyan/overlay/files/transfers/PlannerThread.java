@@ -25,7 +25,7 @@ final class PlannerThread {
                 new LinkedBlockingQueue<>(),
                 LibraryThreads.factory("banyan-planner", true));
         thread.allowCoreThreadTimeOut(true);
-        return LibraryThreads.drainedWithLastNode(thread);
+        return LibraryThreads.endThreadsWithLastNode(thread);
     }
 
     /** Runs a job, and then calls {@code done} on the same thread with its exception, or null. */

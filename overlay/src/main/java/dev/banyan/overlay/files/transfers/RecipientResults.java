@@ -42,7 +42,7 @@ final class RecipientResults {
                         fileBytes * (outcome.membersCount() + outcome.absent().size() - failed)));
         List<HookRun> hooks = List.copyOf(outcome.hooks().values());
         int running = (int) hooks.stream().filter(run -> !run.over()).count();
-        int worked = (int) hooks.stream().filter(HookRun::worked).count();
+        int worked = (int) hooks.stream().filter(HookRun::succeeded).count();
         return new TransferProgress(
                 fileBytes,
                 outcome.membersCount() + outcome.absent().size(),
@@ -55,7 +55,7 @@ final class RecipientResults {
     }
 
     static HookResult hookResult(HookRun run) {
-        HookResult.State state = run.worked()
+        HookResult.State state = run.succeeded()
                 ? HookResult.State.WORKED
                 : run.over() ? HookResult.State.FAILED : HookResult.State.RUNNING;
         return new HookResult(
@@ -82,7 +82,7 @@ final class RecipientResults {
                         Stream.ofNullable(outcome.lackingBytes().get(node.name()))
                                 .mapToLong(Long::longValue)
                                 .findFirst())));
-        outcome.unverified().forEach(entry -> results.add(entry.state().accept(new Result(entry, end))));
+        outcome.unverified().forEach(entry -> results.add(entry.state().accept(new ResultVisitor(entry, end))));
         outcome.absent().forEach(name -> results.add(new MemberResult(name, MemberResult.Outcome.GONE, ABSENT)));
         results.sort(Comparator.comparing(MemberResult::member));
         return results;
@@ -108,7 +108,7 @@ final class RecipientResults {
 
     private static RecipientStatus status(ResultEntry entry, boolean over, String end) {
         if (over || entry.state().isFinal()) {
-            MemberResult result = entry.state().accept(new Result(entry, end));
+            MemberResult result = entry.state().accept(new ResultVisitor(entry, end));
             return new RecipientStatus(
                     result.member(),
                     RecipientStatus.State.valueOf(result.outcome().name()),
@@ -125,7 +125,7 @@ final class RecipientResults {
     }
 
     /** A recipient's result in a transfer that has ended. */
-    private record Result(ResultEntry entry, String end) implements MemberState.Visitor<MemberResult> {
+    private record ResultVisitor(ResultEntry entry, String end) implements MemberState.Visitor<MemberResult> {
         private MemberResult as(MemberResult.Outcome outcome, String detail) {
             return new MemberResult(entry.node().name(), outcome, detail);
         }

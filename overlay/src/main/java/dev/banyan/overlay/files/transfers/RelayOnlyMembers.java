@@ -27,7 +27,7 @@ final class RelayOnlyMembers {
      * Returns the current members that appear to have started after the transfer, because their clock is or was ahead. Call it before the
      * transfer is announced.
      */
-    static Set<NodeId> ahead(TransferHeader header, Supplier<List<NodeId>> members) {
+    static Set<NodeId> withClockAhead(TransferHeader header, Supplier<List<NodeId>> members) {
         if (!header.isForAll() || !header.stamp().isKnown()) {
             return Set.of();
         }
@@ -39,7 +39,7 @@ final class RelayOnlyMembers {
     /**
      * Returns the results of the recipients alone.
      *
-     * @param ahead the result of {@link #ahead}
+     * @param ahead the result of {@link #withClockAhead}
      */
     static TransferOutcome omit(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
         return omitted(header, ahead, outcome).isEmpty()

@@ -29,7 +29,7 @@ public final class SavingsSum {
         for (SavedBytes saved : recipients) {
             String reason = saved.notPatched();
             if (!reason.isEmpty()) {
-                reasons.merge(bounded(reason, reasons.keySet()), 1, Integer::sum);
+                reasons.merge(reasonKey(reason, reasons.keySet()), 1, Integer::sum);
             }
         }
         return new Savings(
@@ -41,7 +41,7 @@ public final class SavingsSum {
     }
 
     /** The key under which to count a reason: the reason itself, or a catch-all key once {@link #REASONS_MAX} are listed. */
-    static String bounded(String reason, Set<String> listed) {
+    static String reasonKey(String reason, Set<String> listed) {
         return listed.size() < REASONS_MAX || listed.contains(reason) ? reason : "other reasons";
     }
 }

@@ -60,24 +60,24 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     /** The number of stripes of a transfer to selected members, which follows a plan however small it is. */
-    public int stripesForSome(long fileBytes, int recipients) {
+    public int stripesForSelected(long fileBytes, int recipients) {
         long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
         return (int) Math.min(chunks, StripePlanner.stripesFor(recipients, stripes));
     }
 
     /** A chunk size that is small enough to pipeline through a tree and large enough to have little overhead. */
     public int preferredChunkBytes(long fileBytes, int stripes) {
-        return powerOfTwo(pipelinedBytes(fileBytes, stripes), chunkBytesMax);
+        return roundToChunkSize(pipeliningChunkBytes(fileBytes, stripes), chunkBytesMax);
     }
 
-    private long pipelinedBytes(long fileBytes, int stripes) {
+    private long pipeliningChunkBytes(long fileBytes, int stripes) {
         // depth x fan-out x chunk <= file / 10, for four levels. With stripes the bound is a quarter of that, because
         // all stripes together take only as long as sending one copy.
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 
     /** Rounds down to a chunk size of at most {@code bytesMax}. */
-    static int powerOfTwo(long bytes, int bytesMax) {
+    static int roundToChunkSize(long bytes, int bytesMax) {
         return (int) Long.highestOneBit(Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(bytesMax, bytes)));
     }
 
@@ -88,14 +88,15 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
         boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;
         long shallow = Math.max(fileBytes / LAN_CHUNKS_MIN, LAN_CHUNK_BYTES_MIN);
-        return powerOfTwo(Math.max(isShallow ? shallow : 0, pipelinedBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
+        return roundToChunkSize(
+                Math.max(isShallow ? shallow : 0, pipeliningChunkBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
     }
 
     /**
      * The chunk size for recipients that may have a previous version. The chunks are small, because each change costs a whole chunk.
      * The price is CPU time: 1.6 times as much for a file of 1 GB.
      */
-    int preferredChunkBytesAgain(long fileBytes, int stripes, boolean onFastLan) {
+    int preferredChunkBytesForDelta(long fileBytes, int stripes, boolean onFastLan) {
         long least = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN
                 ? LAN_CHUNK_BYTES_MIN
                 : TransferHeader.CHUNK_BYTES_MIN;

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.platform.Scratch;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
@@ -98,19 +98,19 @@ final class Spool {
      * @param system runs the stream
      * @return completes at the end of the input, or fails with an {@link OverlayException}
      */
-    CompletionStage<OutgoingTransfer> take(
+    CompletionStage<OutgoingTransfer> consume(
             String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
-        Upload upload;
+        SpooledInput upload;
         try {
-            upload = new Upload(name, sender);
+            upload = new SpooledInput(name, sender);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
         return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
                 .concatLazy(Source.single(FLUSH))
-                .via(upload.ending.flow())
+                .via(upload.killSwitch.flow())
                 .runWith(
-                        Sink.<Upload, ByteString>fold(upload, Upload::write)
+                        Sink.<SpooledInput, ByteString>fold(upload, SpooledInput::write)
                                 .withAttributes(ActorAttributes.dispatcher(
                                                 ActorAttributes.IODispatcher().dispatcher())
                                         .and(Attributes.inputBuffer(4, 4))),
@@ -121,12 +121,12 @@ final class Spool {
     }
 
     /**
-     * Like {@link #take(String, Source, ControlSystem, Sender)}, but reads on this thread.
+     * Like {@link #consume(String, Source, ControlSystem, Sender)}, but reads on this thread.
      *
      * @throws OverlayException if the input or its transfer fails
      */
-    OutgoingTransfer take(String name, InputStream content, Sender sender) {
-        Upload upload = new Upload(name, sender);
+    OutgoingTransfer consume(String name, InputStream content, Sender sender) {
+        SpooledInput upload = new SpooledInput(name, sender);
         try {
             byte[] buffer = new byte[READ_BYTES];
             long total = 0;
@@ -158,7 +158,7 @@ final class Spool {
         try {
             return ScratchFile.create(directory(), ".spool", directBytesMax);
         } catch (IOException e) {
-            throw cannot(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
+            throw sendFailure(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
         }
     }
 
@@ -167,16 +167,16 @@ final class Spool {
     }
 
     /** One stream, from its first byte to its end. Thread-safe, because a timer writes while the input pauses. */
-    private final class Upload {
+    private final class SpooledInput {
         private final String name;
         private final StreamedFile file;
         private final Sender sender;
-        private final Claim room;
+        private final SpaceClaim diskClaim;
         /** Ends the stream when its transfer has ended. */
-        private final SharedKillSwitch ending;
+        private final SharedKillSwitch killSwitch;
 
         /** Reused, because buffers that wait to be written would survive young collections and fill the old generation. */
-        private final ByteBuf gathered = Unpooled.buffer();
+        private final ByteBuf writeBuffer = Unpooled.buffer();
 
         private boolean isTimerSet;
         private @Nullable Exception timerFailure;
@@ -184,32 +184,32 @@ final class Spool {
         /** Why no transfer could begin. */
         private @Nullable OverlayException refusal;
 
-        Upload(String name, Sender sender) {
+        SpooledInput(String name, Sender sender) {
             this.name = name;
             this.file = new StreamedFile(Path.of(name), create(name, bytesMax), chunkBytes);
             this.sender = sender;
-            this.ending = KillSwitches.shared(name);
-            this.room = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
+            this.killSwitch = KillSwitches.shared(name);
+            this.diskClaim = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
         }
 
         /** Buffers a part of the input. An empty part flushes the buffer. */
-        synchronized Upload write(ByteString part) throws Exception {
+        synchronized SpooledInput write(ByteString part) throws Exception {
             if (timerFailure != null) {
                 throw timerFailure;
             }
             for (ByteBuffer bytes : part.getByteBuffers()) {
                 while (bytes.hasRemaining()) {
-                    int length = Math.min(bytes.remaining(), WRITE_BYTES - gathered.readableBytes());
-                    gathered.writeBytes(bytes.slice(bytes.position(), length));
+                    int length = Math.min(bytes.remaining(), WRITE_BYTES - writeBuffer.readableBytes());
+                    writeBuffer.writeBytes(bytes.slice(bytes.position(), length));
                     bytes.position(bytes.position() + length);
-                    if (gathered.readableBytes() == WRITE_BYTES) {
+                    if (writeBuffer.readableBytes() == WRITE_BYTES) {
                         flush();
                     }
                 }
             }
-            if (part.isEmpty() && gathered.isReadable()) {
+            if (part.isEmpty() && writeBuffer.isReadable()) {
                 flush();
-            } else if (gathered.isReadable() && !isTimerSet) {
+            } else if (writeBuffer.isReadable() && !isTimerSet) {
                 isTimerSet = true;
                 AFTER_WRITE_DELAY.execute(this::timerFired);
             }
@@ -222,18 +222,18 @@ final class Spool {
                 write(FLUSH);
             } catch (Exception e) {
                 timerFailure = e;
-                ending.abort(e);
+                killSwitch.abort(e);
             }
         }
 
         private void flush() throws IOException {
-            room.write(gathered.readableBytes());
-            file.append(gathered.nioBuffer());
-            gathered.clear();
+            diskClaim.beforeWrite(writeBuffer.readableBytes());
+            file.append(writeBuffer.nioBuffer());
+            writeBuffer.clear();
             if (transfer == null && file.hasChunk()) {
                 OutgoingTransfer begun = begin();
                 transfer = begun;
-                begun.completion().whenComplete((result, failure) -> ending.shutdown());
+                begun.completion().whenComplete((result, failure) -> killSwitch.shutdown());
             }
         }
 
@@ -252,42 +252,42 @@ final class Spool {
         }
 
         synchronized OutgoingTransfer end() {
-            gathered.clear();
-            room.close();
+            writeBuffer.clear();
+            diskClaim.close();
             OutgoingTransfer begun = transfer;
             if (begun == null) {
-                return sender.begin(file.whole());
+                return sender.begin(file.toSourceFile());
             }
             if (begun.isDone()) {
-                throw endedBefore(begun, null);
+                throw endedEarlyFailure(begun, null);
             }
             file.end();
             return begun;
         }
 
-        private OverlayException endedBefore(OutgoingTransfer begun, @Nullable Throwable failure) {
-            return cannot(name, "the transfer ended before the end of the input: " + begun.endReason(), failure);
+        private OverlayException endedEarlyFailure(OutgoingTransfer begun, @Nullable Throwable failure) {
+            return sendFailure(name, "the transfer ended before the end of the input: " + begun.endReason(), failure);
         }
 
         /** Returns a stage that fails with the exception for the sender. */
         synchronized CompletionStage<OutgoingTransfer> fail(Throwable failure) {
-            gathered.clear();
-            room.close();
+            writeBuffer.clear();
+            diskClaim.close();
             OutgoingTransfer begun = transfer;
             String reason = reason(failure);
             if (begun == null) {
                 close(failure);
-                return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
+                return CompletableFuture.failedStage(refusal != null ? refusal : sendFailure(name, reason, failure));
             }
             // Evaluate this before file.fail, which ends the transfer on another thread, possibly at once.
             boolean transferRan = file.isOpen() && !begun.isDone();
             file.fail(reason);
             if (transferRan) {
-                return CompletableFuture.failedStage(cannot(name, reason, failure));
+                return CompletableFuture.failedStage(sendFailure(name, reason, failure));
             }
             // A transfer closes its file shortly before it reports why it has ended.
             return begun.completion().handle((result, ended) -> {
-                throw endedBefore(begun, failure);
+                throw endedEarlyFailure(begun, failure);
             });
         }
 
@@ -311,7 +311,7 @@ final class Spool {
                 : "the input exceeds " + bytesMax + " bytes, the maximum size of a transfer; split it";
     }
 
-    private static OverlayException cannot(String name, String why, @Nullable Throwable cause) {
+    private static OverlayException sendFailure(String name, String why, @Nullable Throwable cause) {
         return new OverlayException("cannot send " + name + ": " + why, cause);
     }
 }

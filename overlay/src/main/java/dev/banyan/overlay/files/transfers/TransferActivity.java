@@ -39,7 +39,7 @@ public final class TransferActivity {
     private static final TransferStats NOTHING = new TransferStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     private final LongSupplier nanoClock;
-    private final Map<TransferId, Long> advancedNanos = new HashMap<>();
+    private final Map<TransferId, Long> lastProgressNanos = new HashMap<>();
     private final Map<String, Long> savedBytes = new TreeMap<>(Map.of("compression", 0L, "reuse", 0L, "patch", 0L));
     private final Map<String, Long> notPatched = new TreeMap<>();
     private long receivedBytes;
@@ -54,21 +54,21 @@ public final class TransferActivity {
     }
 
     /** Records that a transfer has started, or has made progress. */
-    void advanced(TransferId id) {
-        advancedNanos.put(id, nanoClock.getAsLong());
+    void recordProgress(TransferId id) {
+        lastProgressNanos.put(id, nanoClock.getAsLong());
     }
 
     /** Counts a recipient's report as progress, if the transfer is still running. */
-    void reported(TransferId id) {
-        advancedNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
+    void recordRecipientReport(TransferId id) {
+        lastProgressNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
     }
 
     void changed(TransferEntry before, TransferEntry after) {
         TransferId id = after.header().id();
         if (after.state() != State.SENDING && after.state() != State.RECEIVING) {
-            advancedNanos.remove(id);
+            lastProgressNanos.remove(id);
         } else if (verified(after) > verified(before)) {
-            advanced(id);
+            recordProgress(id);
         }
         TransferStats old = before.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
         TransferStats now = after.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
@@ -93,7 +93,7 @@ public final class TransferActivity {
         if (before.state() == State.RECEIVING
                 && after.state() == State.COMPLETE
                 && !now.notPatched().isEmpty()) {
-            notPatched.merge(SavingsSum.bounded(now.notPatched(), notPatched.keySet()), 1L, Long::sum);
+            notPatched.merge(SavingsSum.reasonKey(now.notPatched(), notPatched.keySet()), 1L, Long::sum);
         }
     }
 
@@ -108,7 +108,7 @@ public final class TransferActivity {
 
     Metrics metrics() {
         long now = nanoClock.getAsLong();
-        long idleNanos = advancedNanos.values().stream()
+        long idleNanos = lastProgressNanos.values().stream()
                 .mapToLong(nanos -> now - nanos)
                 .max()
                 .orElse(0);

@@ -68,23 +68,23 @@ record TransferEntry(
     /** The entry after this node has obtained the whole file or, as the source, the results of all recipients. */
     TransferEntry completed() {
         Optional<Outcome> here = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
-        return in(State.COMPLETE, "", here);
+        return withStage(State.COMPLETE, "", here);
     }
 
     /** The entry after this node has failed to read or store the file. */
     TransferEntry failed(String reason) {
-        return in(State.FAILED, reason, Optional.of(Outcome.FAILED));
+        return withStage(State.FAILED, reason, Optional.of(Outcome.FAILED));
     }
 
     /** The entry once the transfer is no longer on offer. */
-    TransferEntry over(String reason) {
+    TransferEntry asEnded(String reason) {
         return switch (state()) {
-            case SENDING, RECEIVING -> in(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
-            case COMPLETE, FAILED, ENDED -> in(State.ENDED, stage.detail, stage.ended);
+            case SENDING, RECEIVING -> withStage(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
+            case COMPLETE, FAILED, ENDED -> withStage(State.ENDED, stage.detail, stage.ended);
         };
     }
 
-    private TransferEntry in(State state, String detail, Optional<Outcome> ended) {
+    private TransferEntry withStage(State state, String detail, Optional<Outcome> ended) {
         Stage next = new Stage(state, detail, ended);
         return new TransferEntry(header, source, directory, next, snapshot, results, limitBitsPerSecond, hook);
     }
@@ -96,11 +96,11 @@ record TransferEntry(
     /** The outcome, once it is known. */
     Optional<Outcome> outcome() {
         boolean counted = stage.ended.isEmpty() && (state() == State.COMPLETE || isOver());
-        return counted ? results.map(this::counted) : stage.ended;
+        return counted ? results.map(this::outcomeFromResults) : stage.ended;
     }
 
     /** Derives the source's outcome from the results. A member that joined late and is still receiving has not failed. */
-    private Outcome counted(TransferOutcome known) {
+    private Outcome outcomeFromResults(TransferOutcome known) {
         boolean missing = !known.absent().isEmpty()
                 || known.unverified().stream()
                         .anyMatch(entry -> isOver() || entry.state().isFinal());

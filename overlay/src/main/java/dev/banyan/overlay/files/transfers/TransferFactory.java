@@ -35,14 +35,14 @@ public final class TransferFactory {
 
     private final LinkService links;
     private final DiskPool disk;
-    private final HotBudget hot;
+    private final HotBudget hotBudget;
     private final BulkSettings settings;
     private final Pacer sourceLimit;
     private final Pacer crossSiteLimit;
     private final PartialCopyCleaner cleaner;
     private final DiskBudget budget;
     private final LongSupplier nanoClock;
-    private final SmallFiles smallFiles;
+    private final SmallFilePolicy smallFiles;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
     /**
@@ -61,13 +61,13 @@ public final class TransferFactory {
         this.budget = budget;
         this.links = links;
         this.disk = disk;
-        this.hot = new HotBudget(settings.hotBytes());
+        this.hotBudget = new HotBudget(settings.hotBytes());
         this.settings = settings;
         this.sourceLimit = sourceLimit;
         this.crossSiteLimit = crossSiteLimit;
         this.cleaner = new PartialCopyCleaner(settings.resumeKeep(), InstantSource.system());
         this.nanoClock = nanoClock;
-        this.smallFiles = new SmallFiles(nanoClock);
+        this.smallFiles = new SmallFilePolicy(nanoClock);
     }
 
     /**
@@ -80,14 +80,14 @@ public final class TransferFactory {
             DirectoryStore directories,
             CompletableFuture<Void> closed,
             Function<TransferRunner.Wiring, TransferRunner> create) {
-        EventLoop loop = links.nextLoop();
+        EventLoop loop = links.nextFileLoop();
         TransferRunner runner = create.apply(new TransferRunner.Wiring(
                 loop,
                 disk,
-                hot,
+                hotBudget,
                 settings,
                 nanoClock,
-                links.pacer(loop, 0),
+                links.newPacer(loop, 0),
                 sourceLimit,
                 BufferPools.FILES,
                 FileOpener.SYSTEM,
@@ -107,11 +107,11 @@ public final class TransferFactory {
     }
 
     /** Whether this node has no limit on its sending, and its uplink is not known to be slow. */
-    boolean sendsFast() {
+    boolean isSendingUnrestricted() {
         return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.isLanFast();
     }
 
-    SmallFiles smallFiles() {
+    SmallFilePolicy smallFiles() {
         return smallFiles;
     }
 
@@ -144,7 +144,7 @@ public final class TransferFactory {
     }
 
     /** Closes, on the disk pool, a file that will not be sent. */
-    public void abandon(ChunkFile file) {
+    public void closeUnsent(ChunkFile file) {
         boolean accepted = disk.offer(() -> {
             try {
                 file.close();

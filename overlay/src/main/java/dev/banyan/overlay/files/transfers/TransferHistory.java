@@ -47,8 +47,8 @@ public final class TransferHistory {
     /** Incoming transfers that an internal error has interrupted and that have not resumed. */
     private final Set<TransferId> interrupted = new LinkedHashSet<>();
 
-    /** See {@link RelayOnlyMembers#ahead}; only for listed transfers. */
-    private final Map<TransferId, Set<NodeId>> membersAhead = new LinkedHashMap<>();
+    /** See {@link RelayOnlyMembers#withClockAhead}; only for listed transfers. */
+    private final Map<TransferId, Set<NodeId>> membersWithClockAhead = new LinkedHashMap<>();
 
     /** Running downloads of unknown length; at most one for each download thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ public final class TransferHistory {
     }
 
     public void traceWith(TransferTracer tracer) {
-        traces.use(tracer);
+        traces.setTracer(tracer);
     }
 
     /** See {@link dev.banyan.overlay.Group#received}. */
@@ -121,12 +121,12 @@ public final class TransferHistory {
                 .reduce(Integer::sum);
     }
 
-    /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
-    public synchronized void list(TransferId id, Supplier<TransferStatus> status) {
+    /** Lists a download that has no transfer yet, until {@link #removeUnannounced}. The supplier must not block. */
+    public synchronized void addUnannounced(TransferId id, Supplier<TransferStatus> status) {
         unannounced.put(id, status);
     }
 
-    public synchronized void unlist(TransferId id) {
+    public synchronized void removeUnannounced(TransferId id) {
         unannounced.remove(id);
     }
 
@@ -169,12 +169,12 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);
     }
 
-    synchronized Optional<SavedBytes> saved(TransferId id) {
+    synchronized Optional<SavedBytes> savedBytes(TransferId id) {
         return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
     }
 
     /** This node's savings in the last transfer of this name; empty if no such transfer is listed. */
-    public synchronized Optional<SavedBytes> lastSaved(String fileName) {
+    public synchronized Optional<SavedBytes> lastSavedBytes(String fileName) {
         return entries.values().stream()
                 .filter(entry -> entry.header().fileName().equals(fileName)
                         && entry.stage().ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
@@ -200,7 +200,7 @@ public final class TransferHistory {
             return;
         }
         entries.put(header.id(), TransferEntry.begun(header, source, directory));
-        activity.advanced(header.id());
+        activity.recordProgress(header.id());
         forgetEnded();
     }
 
@@ -218,7 +218,7 @@ public final class TransferHistory {
                 ended--;
             }
         }
-        membersAhead.keySet().retainAll(entries.keySet());
+        membersWithClockAhead.keySet().retainAll(entries.keySet());
     }
 
     synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
@@ -229,7 +229,7 @@ public final class TransferHistory {
                         ? entry
                         : entry.with(snapshot));
         relayed.replace(id, Optional.of(snapshot));
-        traces.advanced(id, snapshot);
+        traces.recordProgress(id, snapshot);
     }
 
     synchronized void limited(TransferId id, long bitsPerSecond) {
@@ -251,7 +251,7 @@ public final class TransferHistory {
         } else if (state instanceof MemberState.Verified && !entry.source()) {
             change(id, TransferEntry::completed);
             if (entry.state() != TransferStatus.State.COMPLETE) {
-                entry.directory().ifPresent(directory -> arrived(entry, directory, unchanged));
+                entry.directory().ifPresent(directory -> notifyReceived(entry, directory, unchanged));
             }
         }
     }
@@ -261,18 +261,18 @@ public final class TransferHistory {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
-    /** Records new results, and remembers the result of {@link RelayOnlyMembers#ahead} for use with later results. */
-    synchronized void results(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
+    /** Records new results, and remembers the result of {@link RelayOnlyMembers#withClockAhead} for use with later results. */
+    synchronized void recordResults(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
         if (!ahead.isEmpty() && entries.containsKey(id)) {
-            membersAhead.put(id, ahead);
+            membersWithClockAhead.put(id, ahead);
         }
-        results(id, known);
+        recordResults(id, known);
     }
 
     /** Records new results of the recipients of a transfer of this node. */
-    synchronized void results(TransferId id, TransferOutcome known) {
-        activity.reported(id);
-        Set<NodeId> ahead = membersAhead.getOrDefault(id, Set.of());
+    synchronized void recordResults(TransferId id, TransferOutcome known) {
+        activity.recordRecipientReport(id);
+        Set<NodeId> ahead = membersWithClockAhead.getOrDefault(id, Set.of());
         change(id, entry -> {
             TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, known));
             return known.complete() && entry.state() == TransferStatus.State.SENDING
@@ -282,7 +282,7 @@ public final class TransferHistory {
     }
 
     synchronized void ended(TransferId id, String reason) {
-        change(id, entry -> entry.over(reason));
+        change(id, entry -> entry.asEnded(reason));
     }
 
     /**
@@ -292,7 +292,7 @@ public final class TransferHistory {
      * @param reason why the outgoing transfers end
      */
     public synchronized void interrupted(String reason) {
-        interruptionOver();
+        endUnresumedTransfers();
         for (TransferEntry entry : List.copyOf(entries.values())) {
             if (entry.source()) {
                 ended(entry.header().id(), reason);
@@ -302,7 +302,7 @@ public final class TransferHistory {
         }
     }
 
-    public synchronized void interruptionOver() {
+    public synchronized void endUnresumedTransfers() {
         List.copyOf(interrupted).forEach(id -> ended(id, NOT_RESUMED));
         interrupted.clear();
     }
@@ -326,7 +326,7 @@ public final class TransferHistory {
         }
     }
 
-    private void arrived(TransferEntry entry, Path directory, boolean unchanged) {
+    private void notifyReceived(TransferEntry entry, Path directory, boolean unchanged) {
         TransferHeader header = entry.header();
         ReceivedFile file = new ReceivedFile(
                 header.id().toString(),

@@ -42,17 +42,17 @@ final class TransferTraces {
         this.group = group;
     }
 
-    void use(TransferTracer replacement) {
+    void setTracer(TransferTracer replacement) {
         tracer = replacement;
     }
 
     TransferTracer.Caller caller() {
-        TransferTracer present = tracer;
-        return present == null ? TransferTracer.Caller.NOBODY : present.caller();
+        TransferTracer activeTracer = tracer;
+        return activeTracer == null ? TransferTracer.Caller.NOBODY : activeTracer.caller();
     }
 
     /** Starts the span of an outgoing transfer, unless it has one. */
-    void sends(TransferHeader header) {
+    void startSendSpan(TransferHeader header) {
         begin(header, Optional.empty());
     }
 
@@ -64,19 +64,19 @@ final class TransferTraces {
     }
 
     private void begin(TransferHeader header, Optional<String> parentContext) {
-        TransferTracer present = tracer;
-        if (present == null || !header.kind().sendsChunks()) {
+        TransferTracer activeTracer = tracer;
+        if (activeTracer == null || !header.kind().sendsChunks()) {
             return;
         }
         TransferTracer.Beginning beginning = new TransferTracer.Beginning(
                 node, group, header.id().toString(), header.source().name(), header.fileName(), header.bytesMin());
         synchronized (this) {
-            spans.computeIfAbsent(header.id(), id -> new Span(present.begin(beginning, parentContext)));
+            spans.computeIfAbsent(header.id(), id -> new Span(activeTracer.begin(beginning, parentContext)));
         }
     }
 
     /** Adds this node's trace context to an announcement of a traced transfer. */
-    TransferMessage traced(TransferMessage message) {
+    TransferMessage withTraceContext(TransferMessage message) {
         if (tracer == null || !(message instanceof TransferMessage.Announce announce)) {
             return message;
         }
@@ -84,11 +84,11 @@ final class TransferTraces {
         synchronized (this) {
             span = spans.get(announce.header().id());
         }
-        return span == null ? message : announce.tracedAs(span.context);
+        return span == null ? message : announce.withTrace(span.context);
     }
 
     /** Adds events to the span for the first received byte, and for repairs: late chunks and changes of upstream. */
-    synchronized void advanced(TransferId id, TransferSnapshot now) {
+    synchronized void recordProgress(TransferId id, TransferSnapshot now) {
         Span span = spans.get(id);
         if (span == null || span.ended) {
             return;
@@ -123,7 +123,7 @@ final class TransferTraces {
         Span span = spans.get(header.id());
         if (span != null && !span.ended) {
             TransferEntry unstarted = TransferEntry.begun(header, false, Optional.empty());
-            ended(header.id(), unstarted.failed(reason).over(reason).status());
+            ended(header.id(), unstarted.failed(reason).asEnded(reason).status());
             forget(header.id());
         }
     }

@@ -50,7 +50,7 @@ public record TransferWiring(
      */
     public TransferHeader downloadHeader(
             String name, long bytes, int concurrentCount, RecipientSet recipients, OriginFetch fetch) {
-        int stripes = settings.stripesForSome(bytes, settings.stripes());
+        int stripes = settings.stripesForSelected(bytes, settings.stripes());
         int chunkBytes =
                 TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes * concurrentCount, stripes));
         return new TransferHeader(
@@ -66,17 +66,17 @@ public record TransferWiring(
     }
 
     /** Passes a call to the transfer coordinator. On the group's event loop. */
-    public void tell(TransferCoordinator.Call call) {
-        group.tell((core, now) -> core.transfer(now, call));
+    public void tellCoordinator(TransferCoordinator.Call call) {
+        group.tellCore((core, now) -> core.transfer(now, call));
     }
 
-    /** Like {@link #tell}, from any thread. */
-    public void tellLater(TransferCoordinator.Call call) {
-        group.later(() -> tell(call));
+    /** Like {@link #tellCoordinator}, from any thread. */
+    public void tellCoordinatorLater(TransferCoordinator.Call call) {
+        group.runOnLoop(() -> tellCoordinator(call));
     }
 
     /** Passes an application's command to the transfer coordinator; see {@link GroupContext#enqueue}. */
     public void enqueue(TransferCoordinator.Call call) {
-        group.enqueue(() -> tell(call));
+        group.enqueue(() -> tellCoordinator(call));
     }
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The result does not depend on the order of the offers, and a member that joins a group of N changes the result with a probability of about 32 / N.
  */
 final class ContactSample {
-    static final int OLDEST = 16;
+    static final int OLDEST_COUNT = 16;
     /** The number of contacts besides the oldest. This node counts as one, unless it is among the oldest or not dialable. */
-    static final int OTHERS = 16;
+    static final int OTHERS_COUNT = 16;
 
     /** The order of contacts: core nodes first, then by incarnation. */
     static final Comparator<NodeId> BY_AGE = (a, b) -> {
@@ -29,7 +29,7 @@ final class ContactSample {
 
     private final NodeId self;
     private final TreeSet<NodeId> oldest = new TreeSet<>(BY_AGE);
-    /** The first members in hash order; enough to supply {@link #OTHERS} contacts even if the set also contains all the oldest. */
+    /** The first members in hash order; enough to supply {@link #OTHERS_COUNT} contacts even if the set also contains all the oldest. */
     private final TreeSet<NodeId> byHash;
     /** The union of {@link #oldest} and {@link #byHash}, by name. */
     private final Map<String, NodeId> held = new LinkedHashMap<>();
@@ -67,8 +67,8 @@ final class ContactSample {
         if (before != null) {
             remove(before);
         }
-        boolean isOld = add(oldest, OLDEST, member);
-        boolean isSampled = add(byHash, OLDEST + OTHERS, member);
+        boolean isOld = add(oldest, OLDEST_COUNT, member);
+        boolean isSampled = add(byHash, OLDEST_COUNT + OTHERS_COUNT, member);
         return isOld || isSampled || before != null;
     }
 
@@ -110,12 +110,12 @@ final class ContactSample {
         TreeSet<NodeId> contacts = new TreeSet<>(oldest);
         if (self.isDialable()) {
             contacts.add(self);
-            if (contacts.size() > OLDEST && !contacts.last().equals(self)) {
+            if (contacts.size() > OLDEST_COUNT && !contacts.last().equals(self)) {
                 contacts.pollLast();
             }
         }
         for (NodeId member : byHash) {
-            if (contacts.size() < OLDEST + OTHERS) {
+            if (contacts.size() < OLDEST_COUNT + OTHERS_COUNT) {
                 contacts.add(member);
             }
         }

@@ -28,7 +28,7 @@ final class Contacts {
     static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The maximum number of introduced members that a root polls. */
-    static final int STRANGERS_MAX = 16;
+    static final int POLLED_INTRODUCTIONS_MAX = 16;
 
     /** New core nodes count as recent until the cluster's list has been unchanged for this long. */
     static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -40,7 +40,7 @@ final class Contacts {
 
     private @Nullable List<NodeId> cluster;
     /** The cluster's list before its recent changes. */
-    private List<NodeId> established = List.of();
+    private List<NodeId> establishedMembers = List.of();
 
     private long recentUntilNanos = Long.MIN_VALUE;
     private boolean edgeKnown;
@@ -65,13 +65,13 @@ final class Contacts {
             return;
         }
         if (nowNanos >= recentUntilNanos) {
-            established = clusterList();
+            establishedMembers = clusterList();
         }
         recentUntilNanos = nowNanos + RECENT_NANOS;
         cluster = List.copyOf(oldestFirst);
     }
 
-    boolean isListed(NodeId member) {
+    boolean isInClusterList(NodeId member) {
         return clusterList().contains(member);
     }
 
@@ -80,7 +80,7 @@ final class Contacts {
         if (nowNanos >= recentUntilNanos) {
             return List.of();
         }
-        Set<NodeId> earlier = new TreeSet<>(established);
+        Set<NodeId> earlier = new TreeSet<>(establishedMembers);
         return clusterList().stream()
                 .filter(member -> !member.name().equals(self.name()) && !earlier.contains(member))
                 .toList();
@@ -94,12 +94,12 @@ final class Contacts {
 
     void entryChanged(Entry entry, boolean alive, long nowNanos) {
         if (!entry.owner().equals(self.name())) {
-            tableChanged(table.changed(entry, alive, nowNanos), nowNanos);
+            tableChanged(table.entryChanged(entry, alive, nowNanos), nowNanos);
         }
     }
 
     void entryForgotten(Entry entry, long nowNanos) {
-        tableChanged(table.forgotten(entry), nowNanos);
+        tableChanged(table.entryForgotten(entry), nowNanos);
     }
 
     private void tableChanged(boolean sampleChanged, long nowNanos) {
@@ -147,7 +147,7 @@ final class Contacts {
     /** Returns the new contacts if they have changed. They are never empty, because with no contacts this node would start a new tree. */
     Optional<List<NodeId>> update(long nowNanos) {
         dueNanos = TreeProtocol.NEVER;
-        List<NodeId> derived = edgeKnown ? select() : clusterList();
+        List<NodeId> derived = edgeKnown ? sampleContacts() : clusterList();
         Set<NodeId> all = new LinkedHashSet<>(derived);
         if (root && edgeKnown) {
             appendOutsiders(all, nowNanos);
@@ -168,10 +168,10 @@ final class Contacts {
         return cluster == null ? List.of() : cluster;
     }
 
-    private List<NodeId> select() {
+    private List<NodeId> sampleContacts() {
         ContactSample sample = new ContactSample(self);
         table.candidates().forEach(sample::offer);
-        List<NodeId> local = table.localContacts();
+        List<NodeId> local = table.natContacts();
         if (!root && attachment.isAttached() && !(sample.held().isEmpty() && local.isEmpty())) {
             introductions.clear();
         }
@@ -192,7 +192,7 @@ final class Contacts {
 
     private void appendOutsiders(Set<NodeId> contacts, long nowNanos) {
         introductions.prune(nowNanos, attachment::hasInSubtree);
-        introductions.latestFirst().stream().limit(STRANGERS_MAX).forEach(contacts::add);
+        introductions.latestFirst().stream().limit(POLLED_INTRODUCTIONS_MAX).forEach(contacts::add);
         contacts.addAll(table.vanished().members(nowNanos));
     }
 
@@ -207,7 +207,7 @@ final class Contacts {
     }
 
     /** The members that a root expects in its tree, including itself. On a root with edge nodes, this reads the whole table. */
-    List<NodeId> expected() {
+    List<NodeId> expectedMembers() {
         if (!edgeKnown || !root) {
             return clusterList();
         }

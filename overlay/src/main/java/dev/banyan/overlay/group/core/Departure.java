@@ -23,15 +23,15 @@ final class Departure {
 
     private final GroupCore group;
     private final GroupActions actions;
-    private final long streamsNanos;
+    private final long ackTimeoutNanos;
     private Step step = Step.NOT_LEAVING;
     private long deadlineNanos = TreeProtocol.NEVER;
 
-    /** @param streamsNanos the timeout for this node's published messages to be acknowledged */
-    Departure(GroupCore group, GroupActions actions, long streamsNanos) {
+    /** @param ackTimeoutNanos the timeout for this node's published messages to be acknowledged */
+    Departure(GroupCore group, GroupActions actions, long ackTimeoutNanos) {
         this.group = group;
         this.actions = actions;
-        this.streamsNanos = streamsNanos;
+        this.ackTimeoutNanos = ackTimeoutNanos;
     }
 
     void begin(long nowNanos) {
@@ -41,7 +41,7 @@ final class Departure {
         actions.closePublishers();
         if (group.hasStreams()) {
             step = Step.PUBLISHERS;
-            deadlineNanos = nowNanos + streamsNanos;
+            deadlineNanos = nowNanos + ackTimeoutNanos;
         } else {
             leaveTransfers();
         }
@@ -54,7 +54,7 @@ final class Departure {
         }
     }
 
-    void checkDrained() {
+    void proceedIfDrained() {
         if (step == Step.STREAMS && group.areStreamsDrained()) {
             leaveTransfers();
         }

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public interface GroupActions {
     /** Sends over the control channel or a mail link: at most once, in order per pair of nodes. */
-    void mail(NodeId to, TreeMessage message);
+    void sendMail(NodeId to, TreeMessage message);
 
     /** Passes a measurement or an event to the tree builder. */
     void tellBuilder(Input input);
@@ -41,13 +41,13 @@ public interface GroupActions {
     void send(int link, TransferMessage message);
 
     /** Sets the interval of keep-alives on a tree link in nanoseconds, as soon as it is open; 0 for pings at the full rate. */
-    void pace(int link, long keepAliveNanos);
+    void setKeepAliveInterval(int link, long keepAliveNanos);
 
     /** Closes a tree link after its pending messages, or cancels the dial. The core receives no further event for it. */
     void close(int link, String reason);
 
     /** Reports a change of the tree on this node. */
-    void changed(TreeEvent event);
+    void treeChanged(TreeEvent event);
 
     /** An older live member has this node's name, so this node must stop. Called at most once. */
     void nameTaken(String reason);

@@ -117,8 +117,8 @@ public final class GroupCore {
     private long nowNanos;
     private long coordinatorWakeNanos = TreeProtocol.NEVER;
     private long stateWakeNanos;
-    private boolean stateWakeKnown;
-    private boolean handling;
+    private boolean stateWakeCached;
+    private boolean handlingInput;
     private boolean root;
     private boolean movesHeld;
     private long flowBytes;
@@ -165,7 +165,7 @@ public final class GroupCore {
 
     /** Returns an epoch for a new lease to download this key from its origin, higher than that of any lease that this node knows. */
     public long nextGrant(String key) {
-        return coordinator.nextGrant(key);
+        return coordinator.nextLeaseEpoch(key);
     }
 
     /**
@@ -176,13 +176,16 @@ public final class GroupCore {
         TransferCore core = start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
-                        start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
+                        start.header(),
+                        settings.transfer(),
+                        start.learntFrom(),
+                        estimatedRecipientCount(start.header()));
         return core.on(attachment.self()).withCrossSiteLimit(coordinator.crossSiteLimitBitsPerSecond());
     }
 
     /** Assumes a group of at least two, because a new edge node knows only itself until the member table arrives. */
-    private int recipientCount(TransferHeader header) {
-        return header.recipients().areAll()
+    private int estimatedRecipientCount(TransferHeader header) {
+        return header.recipients().includesEveryone()
                 ? Math.max(2, contacts.groupSize())
                 : header.recipients().size();
     }
@@ -200,9 +203,9 @@ public final class GroupCore {
         if (!header.involves(peer)) {
             return coordinator.isPlanned(header.id(), peer) ? Optional.of(LinkRole.CHILD) : Optional.empty();
         }
-        TreeLink link = links.to(peer);
+        TreeLink link = links.linkTo(peer);
         if (link != null && link.open) {
-            return Optional.of(link.role);
+            return Optional.of(link.peerRole);
         }
         return header.isPlanned() ? Optional.of(LinkRole.CHILD) : Optional.empty();
     }
@@ -218,22 +221,22 @@ public final class GroupCore {
 
     private final class View implements GroupView {
         @Override
-        public List<NodeId> recentMembers() {
+        public List<NodeId> recentlyJoinedMembers() {
             return contacts.recentMembers(nowNanos);
         }
 
         @Override
         public Presence presenceOf(NodeId member) {
-            StateCore shared = state;
-            if (!contacts.isListed(member) || (shared != null && shared.hasDeparted(member))) {
+            StateCore stateCore = state;
+            if (!contacts.isInClusterList(member) || (stateCore != null && stateCore.hasDeparted(member))) {
                 return Presence.DEPARTED;
             }
-            return shared == null || shared.hasEntryOf(member) ? Presence.JOINED : Presence.JOINING;
+            return stateCore == null || stateCore.hasEntryOf(member) ? Presence.JOINED : Presence.JOINING;
         }
 
         @Override
-        public int missingCount() {
-            return attachment.missingCount();
+        public int disconnectedDescendantCount() {
+            return attachment.missingDescendantCount();
         }
 
         @Override
@@ -243,12 +246,12 @@ public final class GroupCore {
 
         @Override
         public Optional<Site> siteOf(NodeId member) {
-            StateCore shared = state;
+            StateCore stateCore = state;
             return attachment
                     .siteOf(member)
-                    .or(() -> shared == null
+                    .or(() -> stateCore == null
                             ? Optional.empty()
-                            : settings.siteLabel().of(member.name(), table -> shared.valueOf(member.name(), table)));
+                            : settings.siteLabel().of(member.name(), table -> stateCore.valueOf(member.name(), table)));
         }
     }
 
@@ -256,19 +259,20 @@ public final class GroupCore {
     public LiveFeed streams(long now) {
         LiveFeed current = streams;
         if (current == null) {
-            current = new LiveFeed(new LiveCore(self, settings.live()), streamHost.get(), this::streamsAdvanced);
+            current = new LiveFeed(new LiveCore(self, settings.live()), streamHost.get(), this::afterStreamInput);
             streams = current;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    current.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role));
+                    current.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.peerRole));
                 }
             }
             Optional<Member> treeRoot = attachment.root();
             if (treeRoot.isPresent()) {
-                current.add((core, at) -> core.rootKnown(at, treeRoot.get().id()));
+                current.add(
+                        (core, at) -> core.treeRootChanged(at, treeRoot.get().id()));
             }
             boolean isRoot = root;
-            current.tell(now, (core, at) -> core.rootChanged(at, isRoot));
+            current.addAndRun(now, (core, at) -> core.rootChanged(at, isRoot));
         }
         return current;
     }
@@ -296,27 +300,27 @@ public final class GroupCore {
 
     /** Sets the core nodes of the group as the cluster sees them now, oldest first, including this node. */
     public void contacts(long now, List<NodeId> oldestFirst) {
-        begin(now);
+        beginInput(now);
         contacts.clusterChanged(oldestFirst, now);
         updateContacts();
-        finish();
+        finishInput();
     }
 
     /** A seed has named members of the group, in no order; some may be dead. The list is empty if the seed knows none. */
     public void introduced(long now, List<NodeId> members) {
-        begin(now);
+        beginInput(now);
         contacts.introduced(members, now);
         updateContacts();
         tellTree(new Input.Introduced(members));
-        finish();
+        finishInput();
     }
 
     /** A seed has tested whether it can connect to this node; see {@link Input.NatTested}. */
     public void natTested(long now, String publicAddress) {
-        begin(now);
+        beginInput(now);
         tellBuilderAndTree(new Input.NatTested(publicAddress));
         selfChanged();
-        finish();
+        finishInput();
     }
 
     /** The current contacts, oldest first: dialable members, including this node if it is one. Empty before the node has any. */
@@ -326,7 +330,7 @@ public final class GroupCore {
 
     private void updateContacts() {
         Optional<List<NodeId>> changed = contacts.update(nowNanos);
-        execute(coordinator.group(nowNanos, contacts.expected()));
+        execute(coordinator.group(nowNanos, contacts.expectedMembers()));
         changed.map(Input.ContactsChanged::new).ifPresent(this::tellBuilderAndTree);
     }
 
@@ -334,36 +338,36 @@ public final class GroupCore {
      * Sets whether this node is short of CPU time. A starved node slows the heartbeats in its subtree to the rate of an idle tree, and
      * does not look for a better parent.
      */
-    public void starved(long now, boolean starved) {
-        begin(now);
-        stateForInput().starved(starved);
-        coordinator.starved(starved);
+    public void cpuStarved(long now, boolean starved) {
+        beginInput(now);
+        stateForInput().cpuStarved(starved);
+        coordinator.setStarved(starved);
         tellTree(new Input.Starved(starved));
-        finish();
+        finishInput();
     }
 
     /** Sets the tree builder's candidates, which replace the previous ones. */
-    public void candidates(long now, List<Candidate> nearestFirst) {
-        begin(now);
+    public void setCandidates(long now, List<Candidate> nearestFirst) {
+        beginInput(now);
         tellTree(new Input.CandidatesOffered(nearestFirst));
-        finish();
+        finishInput();
     }
 
     /** A tree message has arrived over the control channel. */
-    public void mail(long now, NodeId from, TreeMessage message) {
-        begin(now);
+    public void mailReceived(long now, NodeId from, TreeMessage message) {
+        beginInput(now);
         if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {
             coordinator.neighbourExited(from);
         }
         tellTree(new Input.Received(from, message));
-        finish();
+        finishInput();
     }
 
     /** A peer has dialled a tree link, with a reservation or a request for one. The core accepts or refuses it. */
     public void linkOffered(long now, NodeId peer, long reservation, Optional<TreeMessage> request) {
-        begin(now);
+        beginInput(now);
         tellTree(new Input.LinkOffered(peer, reservation, request));
-        finish();
+        finishInput();
     }
 
     public void linkOpened(long now, int number) {
@@ -371,15 +375,15 @@ public final class GroupCore {
         if (link == null || link.open) {
             return;
         }
-        begin(now);
+        beginInput(now);
         link.open = true;
-        execute(coordinator.neighbourUp(now, link.peer, link.role));
-        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role));
-        tellState(core -> core.linkOpened(now, number, link.role == LinkRole.PARENT));
-        if (link.role == LinkRole.PARENT) {
+        execute(coordinator.neighbourUp(now, link.peer, link.peerRole));
+        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.peerRole));
+        tellState(core -> core.linkOpened(now, number, link.peerRole == LinkRole.PARENT));
+        if (link.peerRole == LinkRole.PARENT) {
             tellTree(new Input.LinkOpened(link.peer));
         }
-        finish();
+        finishInput();
     }
 
     /** A tree link has closed, or its dial has failed. {@code processGone} says that the peer is known to be dead. */
@@ -388,10 +392,10 @@ public final class GroupCore {
         if (link == null) {
             return;
         }
-        begin(now);
+        beginInput(now);
         linkRemoved(link, processGone);
         tellBuilderAndTree(new Input.LinkClosed(link.peer, cause, processGone));
-        finish();
+        finishInput();
     }
 
     void linkRemoved(TreeLink link, boolean processGone) {
@@ -412,46 +416,46 @@ public final class GroupCore {
         if (link == null) {
             return;
         }
-        begin(now);
+        beginInput(now);
         tellStreams((core, at) -> core.linkSuspected(at, number, suspected));
         tellTree(suspected ? new Input.LinkSuspected(link.peer) : new Input.LinkRecovered(link.peer));
-        finish();
+        finishInput();
     }
 
-    public void rtt(long now, int number, long rttNanos) {
+    public void rttMeasured(long now, int number, long rttNanos) {
         TreeLink link = links.get(number);
         if (link == null) {
             return;
         }
-        begin(now);
+        beginInput(now);
         tellBuilderAndTree(new Input.RttMeasured(link.peer, rttNanos));
-        finish();
+        finishInput();
     }
 
     public void received(long now, int number, TreeMessage message) {
         TreeLink link = links.get(number);
         if (link != null) {
-            if (link.role == LinkRole.PARENT) {
-                pacing.passedDown(link, message);
+            if (link.peerRole == LinkRole.PARENT) {
+                pacing.onMessageToChild(link, message);
             }
-            mail(now, link.peer, message);
+            mailReceived(now, link.peer, message);
         }
     }
 
     public void received(long now, int number, TransferMessage message) {
         TreeLink link = links.get(number);
         if (link != null) {
-            begin(now);
+            beginInput(now);
             execute(coordinator.messageReceived(now, link.peer, message));
-            finish();
+            finishInput();
         }
     }
 
     public void received(long now, int number, StateMessage message) {
         if (links.get(number) != null) {
-            begin(now);
+            beginInput(now);
             stateForInput().received(now, number, message);
-            finish();
+            finishInput();
         }
     }
 
@@ -459,42 +463,42 @@ public final class GroupCore {
 
     /** See {@link StateCore#put}. */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
-        begin(now);
-        pacing.dataFlows(now);
+        beginInput(now);
+        pacing.recordTraffic(now);
         Optional<String> refusal = stateForInput().put(now, table, writtenMillis, value);
         if (table.equals(SiteSettings.TABLE)) {
             tellTree(new Input.SiteLabelled(value.map(settings.siteLabel()::of).orElse(Site.NONE)));
         }
-        finish();
+        finishInput();
         return refusal;
     }
 
     /** See {@link QueryRouter#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
-        begin(now);
-        pacing.dataFlows(now);
+        beginInput(now);
+        pacing.recordTraffic(now);
         stateForInput().queries().ask(now, question, members);
-        finish();
+        finishInput();
     }
 
     /** Passes an input to the state engine, such as a response or the result of a verification. */
     public void state(long now, Consumer<StateCore> input) {
-        begin(now);
+        beginInput(now);
         input.accept(stateForInput());
-        finish();
+        finishInput();
     }
 
     /** Returns the state core, creating it on first use. Invalidates the cached wake time, because the caller is about to pass an input. */
     private StateCore stateForInput() {
-        stateWakeKnown = false;
+        stateWakeCached = false;
         StateCore current = state;
         if (current == null) {
             current = new StateCore(self, settings.state(), stateActions, new MemberTableChanges());
-            memberTable.readFrom(current);
+            memberTable.setStateCore(current);
             state = current;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    current.linkOpened(nowNanos, link.number, link.role == LinkRole.PARENT);
+                    current.linkOpened(nowNanos, link.number, link.peerRole == LinkRole.PARENT);
                 }
             }
             if (root) {
@@ -542,8 +546,8 @@ public final class GroupCore {
 
     /** Cached, because the host asks after every input and few inputs concern the state. */
     private long stateWakeNanos() {
-        if (!stateWakeKnown) {
-            stateWakeKnown = true;
+        if (!stateWakeCached) {
+            stateWakeCached = true;
             stateWakeNanos = state == null ? TreeProtocol.NEVER : state.nextWakeNanos();
         }
         return stateWakeNanos;
@@ -560,43 +564,43 @@ public final class GroupCore {
 
     /** Passes an input to the transfer coordinator. */
     public void transfer(long now, TransferCoordinator.Call call) {
-        begin(now);
-        execute(call.on(coordinator, now));
-        finish();
+        beginInput(now);
+        execute(call.applyTo(coordinator, now));
+        finishInput();
     }
 
     /** Sets the node's upload limit for the plans of transfers; 0, the initial value, for no limit. */
-    public void upLimited(long now, long bitsPerSecond) {
+    public void setUploadLimit(long now, long bitsPerSecond) {
         if (bitsPerSecond != upLimitBitsPerSecond) {
             upLimitBitsPerSecond = bitsPerSecond;
-            transfer(now, (transfers, at) -> transfers.upLimited(at, bitsPerSecond));
+            transfer(now, (transfers, at) -> transfers.setUploadLimit(at, bitsPerSecond));
         }
     }
 
     /** Sets the limit on the file data that leaves this node's site, and on the data that enters it; 0, the initial value, for no limit. */
-    public void crossSiteLimited(long now, long bitsPerSecond) {
+    public void setCrossSiteLimit(long now, long bitsPerSecond) {
         if (bitsPerSecond != coordinator.crossSiteLimitBitsPerSecond()) {
-            transfer(now, (transfers, at) -> transfers.crossSiteLimited(at, bitsPerSecond));
+            transfer(now, (transfers, at) -> transfers.setCrossSiteLimit(at, bitsPerSecond));
         }
     }
 
     /** Leaves the group; {@link TreeEvent.Left} follows. */
     public void leave(long now) {
-        begin(now);
+        beginInput(now);
         departure.begin(now);
-        finish();
+        finishInput();
     }
 
     /** Completes {@link GroupActions#closePublishers}: the last messages are in the logs. */
     public void publishersClosed(long now) {
-        begin(now);
+        beginInput(now);
         departure.publishersClosed();
-        finish();
+        finishInput();
     }
 
     /** Runs the timers that are due. May be called early. */
     public void tick(long now) {
-        begin(now);
+        beginInput(now);
         pacing.takeActivity().ifPresent(this::tellTree);
         if (attachment.nextWakeNanos() <= now) {
             tellTree(new Input.Tick());
@@ -606,7 +610,7 @@ public final class GroupCore {
         }
         LiveFeed current = streams;
         if (current != null && current.core().nextWakeNanos() <= now) {
-            current.tell(now, LiveCore::tick);
+            current.addAndRun(now, LiveCore::tick);
         }
         if (stateWakeNanos() <= now) {
             stateForInput().tick(now);
@@ -615,44 +619,44 @@ public final class GroupCore {
             updateContacts();
         }
         departure.tick(now);
-        finish();
+        finishInput();
     }
 
     /** Called after each input to the streams. Reports their traffic to the pacing, and lets a departure proceed if they have drained. */
-    private void streamsAdvanced(long now) {
-        if (streams != null && streams.core().flowBytes() != flowBytes) {
-            flowBytes = streams.core().flowBytes();
-            pacing.dataFlows(now);
+    private void afterStreamInput(long now) {
+        if (streams != null && streams.core().trafficBytes() != flowBytes) {
+            flowBytes = streams.core().trafficBytes();
+            pacing.recordTraffic(now);
         }
         if (!departure.awaitsStreams()) {
             return;
         }
-        if (handling) {
-            deferred.add(departure::checkDrained);
+        if (handlingInput) {
+            deferred.add(departure::proceedIfDrained);
         } else {
-            begin(now);
-            departure.checkDrained();
-            finish();
+            beginInput(now);
+            departure.proceedIfDrained();
+            finishInput();
         }
     }
 
     // ---- calls between the components
 
-    private void begin(long now) {
-        if (handling) {
+    private void beginInput(long now) {
+        if (handlingInput) {
             throw new IllegalStateException("the host of " + self + " called the group's core during another call");
         }
-        handling = true;
+        handlingInput = true;
         nowNanos = now;
     }
 
-    private void finish() {
+    private void finishInput() {
         try {
             for (Runnable next = deferred.poll(); next != null; next = deferred.poll()) {
                 next.run();
             }
         } finally {
-            handling = false;
+            handlingInput = false;
         }
     }
 
@@ -671,15 +675,15 @@ public final class GroupCore {
         for (int i = 0; i < effects.size(); i++) {
             effects.get(i).accept(treeEffects);
         }
-        pacing.treeSettled(attachment.isSettled());
+        pacing.setTreeSettled(attachment.isSettled());
         rosterBatch.flush();
     }
 
-    void happened(TreeEvent event) {
+    void onTreeEvent(TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
             rosterBatch.flush();
             rootChanged(changed.root().equals(self));
-            tellStreams((core, at) -> core.rootKnown(at, changed.root()));
+            tellStreams((core, at) -> core.treeRootChanged(at, changed.root()));
         } else if (event instanceof TreeEvent.ParentChanged) {
             contacts.parentChanged(nowNanos);
         } else if (event instanceof TreeEvent.SiteChanged changed) {
@@ -689,7 +693,7 @@ public final class GroupCore {
         } else if (root && event instanceof TreeEvent.MemberDetached detached) {
             rosterBatch.detached(detached);
         }
-        actions.changed(event);
+        actions.treeChanged(event);
     }
 
     private void siteChanged(Site site) {
@@ -725,8 +729,8 @@ public final class GroupCore {
 
     /** Fails the dial of a bulk link, because the peer's address is unknown. */
     void bulkLinkFailed(TransferId id, NodeId peer) {
-        deferred.add(
-                () -> execute(coordinator.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.Closing.ORDERLY)));
+        deferred.add(() -> execute(
+                coordinator.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.BulkLinkCloseReason.ORDERLY)));
     }
 
     private void execute(List<CoordinatorEffect> effects) {
@@ -739,7 +743,7 @@ public final class GroupCore {
 
     void tellStreams(LiveFeed.Call input) {
         if (streams != null) {
-            streams.tell(nowNanos, input);
+            streams.addAndRun(nowNanos, input);
         }
     }
 
@@ -748,7 +752,7 @@ public final class GroupCore {
     }
 
     boolean areStreamsDrained() {
-        return streams == null || streams.core().isDrained();
+        return streams == null || streams.core().canLeaveWithoutLoss();
     }
 
     /** Postpones optional changes of parent during a transfer, because they delay the whole subtree and duplicate data. */
@@ -768,12 +772,12 @@ public final class GroupCore {
         root = isRoot;
         contacts.rootChanged(isRoot, nowNanos);
         if (isRoot) {
-            execute(coordinator.group(nowNanos, contacts.expected()));
+            execute(coordinator.group(nowNanos, contacts.expectedMembers()));
             List<RosterMember> members = new ArrayList<>();
             attachment.forEachInSubtree((member, parent) -> members.add(new RosterMember(member, Optional.of(parent))));
             execute(coordinator.membersAttached(nowNanos, members));
         } else {
-            execute(coordinator.rootLost(nowNanos));
+            execute(coordinator.rootRoleLost(nowNanos));
         }
         tellStreams((core, at) -> core.rootChanged(at, isRoot));
         tellState(core -> core.rootChanged(nowNanos, isRoot, isRoot ? members() : List.of()));

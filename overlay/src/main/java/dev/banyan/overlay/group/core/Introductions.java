@@ -14,11 +14,11 @@ final class Introductions {
     static final int LIMIT = 64;
 
     /** How long a root polls a member after a seed last named it. */
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final NodeId self;
     /** When a seed last named each member; earliest first. */
-    private final LinkedHashMap<NodeId, Long> named = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Long> lastNamedNanos = new LinkedHashMap<>();
 
     Introductions(NodeId self) {
         this.self = self;
@@ -31,35 +31,39 @@ final class Introductions {
             // Skip any member with this node's address, including an earlier incarnation: dialling it would reach this
             // node.
             if (member.isDialable() && !member.address().equals(self.address())) {
-                named.remove(member);
-                named.put(member, nowNanos);
+                lastNamedNanos.remove(member);
+                lastNamedNanos.put(member, nowNanos);
             }
-            if (named.size() > LIMIT) {
-                named.remove(named.keySet().iterator().next());
+            if (lastNamedNanos.size() > LIMIT) {
+                lastNamedNanos.remove(lastNamedNanos.keySet().iterator().next());
             }
         }
     }
 
     List<NodeId> latestFirst() {
-        List<NodeId> members = new ArrayList<>(named.keySet());
+        List<NodeId> members = new ArrayList<>(lastNamedNanos.keySet());
         Collections.reverse(members);
         return members;
     }
 
     boolean isEmpty() {
-        return named.isEmpty();
+        return lastNamedNanos.isEmpty();
     }
 
     void clear() {
-        named.clear();
+        lastNamedNanos.clear();
     }
 
     /** Removes the members that have expired or are {@code obsolete}. */
     void prune(long nowNanos, Predicate<NodeId> obsolete) {
-        named.entrySet().removeIf(entry -> entry.getValue() + KEPT_NANOS <= nowNanos || obsolete.test(entry.getKey()));
+        lastNamedNanos
+                .entrySet()
+                .removeIf(entry -> entry.getValue() + RETENTION_NANOS <= nowNanos || obsolete.test(entry.getKey()));
     }
 
     long nextExpiryNanos() {
-        return named.isEmpty() ? TreeProtocol.NEVER : named.values().iterator().next() + KEPT_NANOS;
+        return lastNamedNanos.isEmpty()
+                ? TreeProtocol.NEVER
+                : lastNamedNanos.values().iterator().next() + RETENTION_NANOS;
     }
 }

@@ -25,14 +25,14 @@ public record MemberEntry(
         NodeId id, String linkAddress, int version, Site site, String buildVersion, Connectivity connectivity) {
     public static final String TABLE = StateCore.MEMBER_TABLE;
 
-    private static final int FIELDS = 4;
+    private static final int REQUIRED_FIELDS = 4;
     private static final int BYTES_MAX = 2048;
     private static final int BUILD_VERSION_LENGTH_MAX = 64;
     private static final String LABELLED = "L";
     private static final String INFERRED = "I";
     private static final String NONE = "-";
     private static final String METERED = "metered";
-    private static final String UNSTATED_BUILD_VERSION = "0.1.0";
+    private static final String DEFAULT_BUILD_VERSION = "0.1.0";
 
     MemberEntry with(Site otherSite, Connectivity otherConnectivity) {
         return new MemberEntry(id, linkAddress, version, otherSite, buildVersion, otherConnectivity);
@@ -57,8 +57,8 @@ public record MemberEntry(
             return Optional.empty();
         }
         String text = new String(value.bytes(), StandardCharsets.UTF_8);
-        String[] fields = text.split(" ", FIELDS + 5);
-        if (fields.length < FIELDS || hasControlCharacter(text)) {
+        String[] fields = text.split(" ", REQUIRED_FIELDS + 5);
+        if (fields.length < REQUIRED_FIELDS || hasControlCharacter(text)) {
             return Optional.empty();
         }
         try {
@@ -67,10 +67,12 @@ public record MemberEntry(
                     id,
                     fields[2],
                     Integer.parseInt(fields[3]),
-                    fields.length > FIELDS ? siteOf(fields[FIELDS]) : Site.NONE,
-                    fields.length > FIELDS + 1 ? buildVersionOf(fields[FIELDS + 1]) : UNSTATED_BUILD_VERSION,
-                    fields.length > FIELDS + 3
-                            ? connectivityOf(fields[FIELDS + 2], fields[FIELDS + 3])
+                    fields.length > REQUIRED_FIELDS ? siteOf(fields[REQUIRED_FIELDS]) : Site.NONE,
+                    fields.length > REQUIRED_FIELDS + 1
+                            ? buildVersionOf(fields[REQUIRED_FIELDS + 1])
+                            : DEFAULT_BUILD_VERSION,
+                    fields.length > REQUIRED_FIELDS + 3
+                            ? connectivityOf(fields[REQUIRED_FIELDS + 2], fields[REQUIRED_FIELDS + 3])
                             : Connectivity.DIRECT));
         } catch (IllegalArgumentException e) {
             return Optional.empty();

@@ -21,36 +21,36 @@ import org.jspecify.annotations.Nullable;
 final class MemberTable {
     private final NodeId self;
     private final VanishedMembers vanished;
-    private Member own;
+    private Member ownMember;
     private ContactSample sample;
-    private ContactSample local;
-    private boolean sampleHasGap;
+    private ContactSample natSample;
+    private boolean samplesStale;
     private boolean edgeSeen;
     private @Nullable StateCore state;
 
-    MemberTable(Member own) {
-        this.self = own.id();
-        this.own = own;
+    MemberTable(Member ownMember) {
+        this.self = ownMember.id();
+        this.ownMember = ownMember;
         this.vanished = new VanishedMembers(self);
         this.sample = new ContactSample(self);
-        this.local = new ContactSample(self);
+        this.natSample = new ContactSample(self);
     }
 
     /** Applies a change of this node's site or connectivity, and returns whether that may change the sample. */
     boolean selfChanged(Member now) {
-        boolean matters = now.isBehindNat() || own.isBehindNat();
-        own = now;
-        sampleHasGap |= matters;
+        boolean matters = now.isBehindNat() || ownMember.isBehindNat();
+        ownMember = now;
+        samplesStale |= matters;
         return matters;
     }
 
     /** The table is empty until this is called. */
-    void readFrom(StateCore source) {
+    void setStateCore(StateCore source) {
         state = source;
     }
 
     /** Applies a changed entry of another member, and returns whether the sample has changed. */
-    boolean changed(Entry entry, boolean alive, long nowNanos) {
+    boolean entryChanged(Entry entry, boolean alive, long nowNanos) {
         MemberEntry value = MemberEntry.of(entry).orElse(null);
         NodeId member = value == null ? null : value.id();
         edgeSeen |= member != null && member.isEdge();
@@ -59,12 +59,12 @@ final class MemberTable {
         } else {
             vanished.remove(entry.owner());
         }
-        ContactSample fitting = value != null && alive ? sampleFor(value) : null;
-        if (member == null || fitting == null) {
-            return drop(entry.owner());
+        ContactSample targetSample = value != null && alive ? sampleFor(value) : null;
+        if (member == null || targetSample == null) {
+            return removeFromSamples(entry.owner());
         }
-        boolean replaced = !member.equals(fitting.get(entry.owner())) && drop(entry.owner());
-        return fitting.offer(member) || replaced;
+        boolean replaced = !member.equals(targetSample.get(entry.owner())) && removeFromSamples(entry.owner());
+        return targetSample.offer(member) || replaced;
     }
 
     /** Returns the sample to which a member belongs; null for a member behind NAT in another network. */
@@ -72,25 +72,25 @@ final class MemberTable {
         if (!member.connectivity().isBehindNat()) {
             return sample;
         }
-        Site site = own.siteOrNone();
+        Site site = ownMember.siteOrNone();
         boolean isLocal = member.connectivity()
                         .publicAddress()
-                        .equals(own.connectivityOrDirect().publicAddress())
+                        .equals(ownMember.connectivityOrDirect().publicAddress())
                 || (!site.isNone() && site.sharesNetworkWith(member.site()));
-        return isLocal ? local : null;
+        return isLocal ? natSample : null;
     }
 
     /** Removes another member whose entry the table has forgotten, and returns whether the sample has changed. */
-    boolean forgotten(Entry entry) {
-        return drop(entry.owner());
+    boolean entryForgotten(Entry entry) {
+        return removeFromSamples(entry.owner());
     }
 
-    private boolean drop(String name) {
-        ContactSample holder = local.get(name) == null ? sample : local;
+    private boolean removeFromSamples(String name) {
+        ContactSample holder = natSample.get(name) == null ? sample : natSample;
         NodeId held = holder.get(name);
         if (held != null) {
             holder.remove(held);
-            sampleHasGap = true;
+            samplesStale = true;
         }
         return held != null;
     }
@@ -102,31 +102,31 @@ final class MemberTable {
 
     /** The live members that can be contacts; see {@link ContactSample#held}. */
     Collection<NodeId> candidates() {
-        fillGaps();
+        rebuildSamplesIfStale();
         return sample.held();
     }
 
     /** The contacts behind NAT that may be on this node's network; possibly including this node. */
-    List<NodeId> localContacts() {
-        fillGaps();
-        return local.held().isEmpty() ? List.of() : local.contacts();
+    List<NodeId> natContacts() {
+        rebuildSamplesIfStale();
+        return natSample.held().isEmpty() ? List.of() : natSample.contacts();
     }
 
-    private void fillGaps() {
-        if (sampleHasGap && state != null) {
+    private void rebuildSamplesIfStale() {
+        if (samplesStale && state != null) {
             sample = new ContactSample(self);
-            local = new ContactSample(self);
+            natSample = new ContactSample(self);
             state.forEachMember(entry -> MemberEntry.of(entry)
                     .filter(member -> !entry.owner().equals(self.name()))
                     .ifPresent(this::offer));
         }
-        sampleHasGap = false;
+        samplesStale = false;
     }
 
     private void offer(MemberEntry member) {
-        ContactSample fitting = sampleFor(member);
-        if (fitting != null) {
-            fitting.offer(member.id());
+        ContactSample targetSample = sampleFor(member);
+        if (targetSample != null) {
+            targetSample.offer(member.id());
         }
     }
 

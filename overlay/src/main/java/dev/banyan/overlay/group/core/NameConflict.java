@@ -12,11 +12,11 @@ final class NameConflict {
     /** How long a conflict may last, so that a node that is being replaced can finish leaving. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** After so long without an overwrite, a conflict has ended. Shorter than the tolerance, so two delayed entries cannot stop a node. */
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final NodeId self;
-    private long lastNanos;
-    private long sinceNanos;
+    private long lastOverwriteNanos;
+    private long conflictStartNanos;
     private boolean overwritten;
     private boolean reported;
 
@@ -29,12 +29,12 @@ final class NameConflict {
         if (reported || other.compareTo(self) >= 0 || !(self.isEdge() || other.isEdge())) {
             return Optional.empty();
         }
-        if (!overwritten || nowNanos - lastNanos > PAUSE_NANOS) {
-            sinceNanos = nowNanos;
+        if (!overwritten || nowNanos - lastOverwriteNanos > QUIET_NANOS) {
+            conflictStartNanos = nowNanos;
         }
-        lastNanos = nowNanos;
+        lastOverwriteNanos = nowNanos;
         overwritten = true;
-        reported = nowNanos - sinceNanos >= TOLERATED_NANOS;
+        reported = nowNanos - conflictStartNanos >= TOLERATED_NANOS;
         if (!reported) {
             return Optional.empty();
         }

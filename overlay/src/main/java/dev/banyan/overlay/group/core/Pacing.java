@@ -11,14 +11,15 @@ import java.util.Optional;
 /** Reduces the overhead of an idle tree: reports traffic to the attachment, and slows keep-alives and the tree builder when idle. */
 final class Pacing {
     /** Traffic is reported to the tree at most this often, so that most messages cost only a comparison. */
-    private static final long DATA_GAP_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long TRAFFIC_REPORT_INTERVAL_NANOS =
+            Duration.ofSeconds(1).toNanos();
 
     /** Keep-alives detect a frozen neighbour, so they are more frequent than the heartbeats of an idle tree. */
     private static final int KEEP_ALIVES_PER_HEARTBEAT = 2;
 
     private final GroupActions actions;
     private long dueNanos = TreeProtocol.NEVER;
-    private long nextDataNanos = Long.MIN_VALUE;
+    private long nextTrafficReportNanos = Long.MIN_VALUE;
     private boolean transferring;
     private boolean idle;
 
@@ -27,9 +28,9 @@ final class Pacing {
     }
 
     /** This node has published or received a message, changed a value or sent a query. */
-    void dataFlows(long nowNanos) {
-        if (nowNanos >= nextDataNanos) {
-            nextDataNanos = nowNanos + DATA_GAP_NANOS;
+    void recordTraffic(long nowNanos) {
+        if (nowNanos >= nextTrafficReportNanos) {
+            nextTrafficReportNanos = nowNanos + TRAFFIC_REPORT_INTERVAL_NANOS;
             dueNanos = nowNanos;
         }
     }
@@ -54,14 +55,14 @@ final class Pacing {
     }
 
     /** Called on both ends for each message from a parent to its child, so that the same {@code Pace} message sets the keep-alive rate of both. */
-    void passedDown(TreeLink link, TreeMessage message) {
+    void onMessageToChild(TreeLink link, TreeMessage message) {
         if (message instanceof AttachMessage.Pace pace) {
-            actions.pace(link.number, pace.intervalNanos() / KEEP_ALIVES_PER_HEARTBEAT);
+            actions.setKeepAliveInterval(link.number, pace.intervalNanos() / KEEP_ALIVES_PER_HEARTBEAT);
         }
     }
 
     /** Notifies the builder when the tree has settled, or has started to change. */
-    void treeSettled(boolean nowIdle) {
+    void setTreeSettled(boolean nowIdle) {
         if (nowIdle != idle) {
             idle = nowIdle;
             actions.tellBuilder(new Input.IdleChanged(nowIdle));

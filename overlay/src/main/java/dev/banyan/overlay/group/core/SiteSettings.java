@@ -21,7 +21,7 @@ public record SiteSettings(String name) {
     public static SiteSettings from(Section banyan) {
         String name = banyan.optionalText("site-label").strip();
         if (name.contains("=") || name.contains(",")) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "site-label",
                     "must be the name of a label, such as site or zone, was '" + name
                             + "'; set the site itself in banyan.labels");

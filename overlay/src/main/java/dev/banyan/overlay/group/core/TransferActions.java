@@ -27,7 +27,7 @@ public interface TransferActions extends CoordinatorEffect.Visitor {
     }
 
     @Override
-    default void mayLeave(CoordinatorEffect.MayLeave effect) {
+    default void readyToLeave(CoordinatorEffect.ReadyToLeave effect) {
         throw new IllegalStateException("the core leaves the tree");
     }
 }

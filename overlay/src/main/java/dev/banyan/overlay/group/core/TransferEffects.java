@@ -22,13 +22,13 @@ final class TransferEffects {
 
     void execute(CoordinatorEffect effect) {
         if (effect instanceof CoordinatorEffect.SendMessage send) {
-            TreeLink link = links.to(send.peer());
+            TreeLink link = links.linkTo(send.peer());
             if (link != null && link.isWritable()) {
                 actions.send(link.number, send.message());
             }
         } else if (effect instanceof CoordinatorEffect.OpenBulkLink open) {
             openBulkLink(open);
-        } else if (effect instanceof CoordinatorEffect.MayLeave leave) {
+        } else if (effect instanceof CoordinatorEffect.ReadyToLeave leave) {
             group.transfersLeft(leave.unanswered());
         } else {
             effect.accept(transfers.get());
@@ -38,8 +38,8 @@ final class TransferEffects {
     /** An effect without an address refers to the tree parent. The dial fails if that peer is no longer the parent. */
     private void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
         effect.dataAddress()
-                .or(() -> Optional.ofNullable(links.to(effect.peer()))
-                        .filter(link -> link.role == LinkRole.PARENT)
+                .or(() -> Optional.ofNullable(links.linkTo(effect.peer()))
+                        .filter(link -> link.peerRole == LinkRole.PARENT)
                         .map(link -> link.dataAddress))
                 .ifPresentOrElse(
                         address -> transfers.get().openBulkLink(effect.id(), effect.peer(), address),

@@ -50,7 +50,7 @@ public final class TreeBacklog {
     static final int RESPONSES_MAX = 2048;
 
     private final Wire wire;
-    private final ArrayDeque<Runnable> ordered = new ArrayDeque<>(0);
+    private final ArrayDeque<Runnable> orderedWrites = new ArrayDeque<>(0);
     /** The unsent parts of one plan per transfer, the most recent plan first. No element is empty. */
     private final ArrayDeque<ArrayDeque<PlanPiece>> plans = new ArrayDeque<>(0);
 
@@ -73,7 +73,7 @@ public final class TreeBacklog {
         }
         boolean mayWait =
                 message instanceof TransferMessage.Announce || message instanceof TransferMessage.RecipientsNamed;
-        if (ordered.isEmpty() && (!mayWait || wire.isWritable())) {
+        if (orderedWrites.isEmpty() && (!mayWait || wire.isWritable())) {
             wire.write(message);
         } else {
             queue(() -> wire.write(message));
@@ -82,20 +82,20 @@ public final class TreeBacklog {
 
     /** Writes a message, or queues it behind the announcements that are waiting. */
     public void send(StateMessage message) {
-        if (message instanceof StateMessage.Answers answers && !mayWrite(answers)) {
+        if (message instanceof StateMessage.Answers answers && !tryAdmitResponse(answers)) {
             responses.add(answers);
             if (responses.size() > RESPONSES_MAX) {
                 responses.remove();
             }
-        } else if (ordered.isEmpty()) {
+        } else if (orderedWrites.isEmpty()) {
             wire.write(message);
         } else {
             queue(() -> wire.write(message));
         }
     }
 
-    private boolean mayWrite(StateMessage.Answers message) {
-        if (!responses.isEmpty() || !ordered.isEmpty()) {
+    private boolean tryAdmitResponse(StateMessage.Answers message) {
+        if (!responses.isEmpty() || !orderedWrites.isEmpty()) {
             return false;
         }
         overfillBytes = wire.isWritable()
@@ -108,9 +108,9 @@ public final class TreeBacklog {
     }
 
     private void queue(Runnable write) {
-        ordered.add(write);
-        if (ordered.size() > MESSAGES_MAX) {
-            ordered.remove().run();
+        orderedWrites.add(write);
+        if (orderedWrites.size() > MESSAGES_MAX) {
+            orderedWrites.remove().run();
         }
     }
 
@@ -146,7 +146,7 @@ public final class TreeBacklog {
 
     /** Whether nothing is waiting. */
     public boolean isEmpty() {
-        return ordered.isEmpty() && responses.isEmpty() && plans.isEmpty();
+        return orderedWrites.isEmpty() && responses.isEmpty() && plans.isEmpty();
     }
 
     /** Writes waiting messages while the link has room. */
@@ -158,8 +158,8 @@ public final class TreeBacklog {
 
     /** Writes the next waiting message, if there is one, whether or not the link has room. */
     public void writeNext() {
-        if (!ordered.isEmpty()) {
-            ordered.remove().run();
+        if (!orderedWrites.isEmpty()) {
+            orderedWrites.remove().run();
         } else if (!responses.isEmpty()) {
             wire.write(responses.remove());
         } else if (!plans.isEmpty()) {
@@ -176,7 +176,7 @@ public final class TreeBacklog {
     public void flush() {
         plans.clear();
         responses.clear();
-        while (!ordered.isEmpty()) {
+        while (!orderedWrites.isEmpty()) {
             writeNext();
         }
     }

@@ -21,15 +21,15 @@ final class TreeEffects implements Effect.Visitor {
 
     @Override
     public void send(Effect.Send effect) {
-        actions.mail(effect.to(), effect.message());
+        actions.sendMail(effect.to(), effect.message());
     }
 
     @Override
     public void sendOnLink(Effect.SendOnLink effect) {
-        TreeLink link = links.to(effect.to());
+        TreeLink link = links.linkTo(effect.to());
         if (link != null && link.isWritable()) {
             actions.send(link.number, effect.message());
-            pacing.passedDown(link, effect.message());
+            pacing.onMessageToChild(link, effect.message());
         }
     }
 
@@ -62,7 +62,7 @@ final class TreeEffects implements Effect.Visitor {
     }
 
     private void close(NodeId peer, String reason) {
-        TreeLink link = links.to(peer);
+        TreeLink link = links.linkTo(peer);
         if (link != null) {
             actions.close(link.number, reason);
             group.linkRemoved(link, false);
@@ -70,7 +70,7 @@ final class TreeEffects implements Effect.Visitor {
     }
 
     @Override
-    public void tell(Effect.Tell effect) {
-        group.happened(effect.event());
+    public void emit(Effect.Emit effect) {
+        group.onTreeEvent(effect.event());
     }
 }

@@ -12,22 +12,22 @@ final class TreeLinks {
     static final class TreeLink {
         final int number;
         final NodeId peer;
-        final LinkRole role;
+        final LinkRole peerRole;
         /** The parent's link address; empty for a child. */
         final String dataAddress;
 
         boolean open;
 
-        private TreeLink(int number, NodeId peer, LinkRole role, String dataAddress) {
+        private TreeLink(int number, NodeId peer, LinkRole peerRole, String dataAddress) {
             this.number = number;
             this.peer = peer;
-            this.role = role;
+            this.peerRole = peerRole;
             this.dataAddress = dataAddress;
         }
 
         /** A link to a child is writable before it opens, because the host queues its messages. */
         boolean isWritable() {
-            return open || role == LinkRole.CHILD;
+            return open || peerRole == LinkRole.CHILD;
         }
     }
 
@@ -36,8 +36,8 @@ final class TreeLinks {
 
     private int lastNumber;
 
-    TreeLink add(NodeId peer, LinkRole role, String dataAddress) {
-        TreeLink link = new TreeLink(++lastNumber, peer, role, dataAddress);
+    TreeLink add(NodeId peer, LinkRole peerRole, String dataAddress) {
+        TreeLink link = new TreeLink(++lastNumber, peer, peerRole, dataAddress);
         links.add(link);
         return link;
     }
@@ -53,7 +53,7 @@ final class TreeLinks {
     }
 
     @Nullable
-    TreeLink to(NodeId peer) {
+    TreeLink linkTo(NodeId peer) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).peer.equals(peer)) {
                 return links.get(i);

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 final class VanishedMembers {
     static final int LIMIT = 16;
 
-    private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long WAVE_DURATION_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** After a longer partition, only a seed can reunite the group. */
-    private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(24);
+    private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(24);
 
     private record Wave(long beganNanos, TreeSet<NodeId> members) {}
 
@@ -40,7 +40,7 @@ final class VanishedMembers {
             return;
         }
         remove(member.name());
-        if (waves.isEmpty() || nowNanos - waves.get(waves.size() - 1).beganNanos() > WAVE_NANOS) {
+        if (waves.isEmpty() || nowNanos - waves.get(waves.size() - 1).beganNanos() > WAVE_DURATION_NANOS) {
             waves.add(new Wave(nowNanos, new TreeSet<>(order)));
         }
         Wave latest = waves.get(waves.size() - 1);
@@ -73,6 +73,6 @@ final class VanishedMembers {
     }
 
     long nextExpiryNanos() {
-        return waves.isEmpty() ? TreeProtocol.NEVER : waves.get(0).beganNanos() + KEPT_NANOS;
+        return waves.isEmpty() ? TreeProtocol.NEVER : waves.get(0).beganNanos() + RETENTION_NANOS;
     }
 }

@@ -70,7 +70,7 @@ public record Declaration(String linkAddress, List<String> senders) {
     }
 
     /** Returns the patterns among the senders that match a name. */
-    public Stream<String> patternsFor(String name) {
+    public Stream<String> patternsMatching(String name) {
         return senders.stream().filter(sender -> sender.contains("*") && new NodeNames(List.of(sender)).contains(name));
     }
 

@@ -35,7 +35,7 @@ public record EnrolRequest(
         String secret,
         List<X509Certificate> chain,
         Declaration declaration) {
-    private static final String TAG = "banyan enrolment 1";
+    private static final String FORMAT_TAG = "banyan enrolment 1";
     private static final int CHAIN_MAX = 8;
 
     /** The kind of request. The constants' names are part of the wire format. */
@@ -55,7 +55,7 @@ public record EnrolRequest(
      */
     public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
         /** Whether the sender claims to have the key with this ID. */
-        public boolean hasKey(String keyId) {
+        public boolean claimsKey(String keyId) {
             return Stream.concat(Stream.of(request.key()), nextKey.stream())
                     .map(Certificates::keyId)
                     .anyMatch(keyId::equals);
@@ -93,7 +93,7 @@ public record EnrolRequest(
     /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
     public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
         FieldWriter fields = declaration.write(new FieldWriter()
-                .text(TAG)
+                .text(FORMAT_TAG)
                 .text(purpose.name())
                 .text(issuerKeyId)
                 .text(name)
@@ -114,7 +114,7 @@ public record EnrolRequest(
         byte[] statement = outer.bytes();
         byte[] signature = outer.bytes();
         FieldReader in = new FieldReader(statement);
-        if (!in.text().equals(TAG)) {
+        if (!in.text().equals(FORMAT_TAG)) {
             throw new IllegalArgumentException("unknown request format");
         }
         Purpose purpose = Purpose.valueOf(in.text());
@@ -122,13 +122,14 @@ public record EnrolRequest(
         String name = in.text();
         List<X509Certificate> chain = in.list(CHAIN_MAX, one -> Certificates.decode(one.bytes()));
         byte[] encodedKey = in.bytes();
-        PublicKey key = chain.isEmpty() ? p256(encodedKey) : chain.get(0).getPublicKey();
+        PublicKey key =
+                chain.isEmpty() ? decodeP256Key(encodedKey) : chain.get(0).getPublicKey();
         EnrolRequest request =
                 new EnrolRequest(purpose, issuerKeyId, name, key, in.text(), in.text(), chain, Declaration.read(in));
         if (!in.hasMore()) {
             return new Received(request, Optional.empty(), () -> Signer.verifies(key, statement, signature));
         }
-        PublicKey next = p256(in.bytes());
+        PublicKey next = decodeP256Key(in.bytes());
         byte[] nextSignature = outer.bytes();
         return new Received(
                 request,
@@ -136,7 +137,7 @@ public record EnrolRequest(
                 () -> Signer.verifies(key, statement, signature) && Signer.verifies(next, statement, nextSignature));
     }
 
-    private static PublicKey p256(byte[] encoded) {
+    private static PublicKey decodeP256Key(byte[] encoded) {
         try {
             if (KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded)) instanceof ECPublicKey key
                     && key.getParams().getOrder().bitLength() == 256) {

@@ -8,10 +8,10 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.net.link.Hosts;
 import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.net.proxy.ProxySettings;
-import dev.banyan.overlay.net.security.ForeignAuthority;
 import dev.banyan.overlay.net.security.PemFile;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.UntrustedCa;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class Enrolment {
     private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
     private static final String ROOT = "banyan";
-    private static final String ORIGIN = "chosen when the node joined";
+    private static final String CONFIG_ORIGIN = "chosen when the node joined";
 
     /** A certificate must still be valid when TLS starts, which can take this long on a busy machine. */
-    public static final Duration START_TIME = Duration.ofSeconds(10);
+    public static final Duration STARTUP_MARGIN = Duration.ofSeconds(10);
 
     private Enrolment() {}
 
@@ -59,7 +59,7 @@ public final class Enrolment {
         Optional<IdentityDirectory> identity = identity(node);
         if (files.isPresent()
                 && identity.isPresent()
-                && expiresWithin(START_TIME, files.get().certificate())) {
+                && expiresWithin(STARTUP_MARGIN, files.get().certificate())) {
             renew(node, identity.get(), files.get(), join);
             // A token may have named a new address of the issuer.
             return complete(config);
@@ -71,11 +71,11 @@ public final class Enrolment {
      * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key, so it causes no warning.
      * This is not an error, because the token may be outdated and the identity valid, for example after another issuer has adopted the CA.
      */
-    public static Optional<String> foreignToken(Config config, Map<String, String> environment) {
+    public static Optional<String> foreignTokenWarning(Config config, Map<String, String> environment) {
         Section banyan = Section.at(config, ROOT);
         JoinSettings join = new JoinSettings(banyan.section("join"), environment);
         IdentityDirectory identity =
-                identity(banyan).filter(IdentityDirectory::exists).orElse(null);
+                identity(banyan).filter(IdentityDirectory::hasCertificate).orElse(null);
         if (identity == null || !join.hasToken()) {
             return Optional.empty();
         }
@@ -85,7 +85,7 @@ public final class Enrolment {
                     .filter(known -> !known.keyId().equals(token.issuer().keyId()))
                     .map(known ->
                             "its join " + token + " is from another issuer than its stored identity, which it keeps;"
-                                    + " if the cluster was set up again, " + ForeignAuthority.remedy(identity.path())
+                                    + " if the cluster was set up again, " + UntrustedCa.remedy(identity.path())
                                     + "; otherwise remove the token from the configuration");
         } catch (IOException | ConfigException e) {
             // A node that has joined does not depend on its token, and renewal reports an unreadable identity.
@@ -98,27 +98,28 @@ public final class Enrolment {
         Section banyan = Section.at(config, ROOT);
         if (banyan.optionalText("name").isEmpty()
                 && identity(banyan)
-                        .filter(identity -> Files.exists(identity.path()) && !identity.exists())
+                        .filter(identity -> Files.exists(identity.path()) && !identity.hasCertificate())
                         .isPresent()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "name",
-                    "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
+                    "is empty, because this machine has no identity; run 'banyan join', or set "
+                            + JoinToken.ENVIRONMENT_VARIABLE);
         }
     }
 
     /** Whether the node has a token, and has yet to obtain its certificate with it. */
     public static boolean isPending(Config config, Map<String, String> environment) {
         Section banyan = Section.at(config, ROOT);
-        return !hasOwnCertificate(banyan)
+        return !hasConfiguredCertificate(banyan)
                 && new JoinSettings(banyan.section("join"), environment).hasToken()
-                && identity(banyan).filter(IdentityDirectory::exists).isEmpty();
+                && identity(banyan).filter(IdentityDirectory::hasCertificate).isEmpty();
     }
 
     /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured, and updates its addresses. Contacts no other node. */
     public static Config complete(Config config) {
         Section banyan = Section.at(config, ROOT);
         IdentityDirectory identity =
-                identity(banyan).filter(IdentityDirectory::exists).orElse(null);
+                identity(banyan).filter(IdentityDirectory::hasCertificate).orElse(null);
         if (identity == null) {
             return config;
         }
@@ -128,11 +129,11 @@ public final class Enrolment {
             return config;
         }
         try {
-            Config routed = withProxy(config, identity);
-            return CurrentAddresses.apply(
-                    withNoDeployersByDefault(certificate.isPresent() ? routed : withIdentity(routed, identity)),
+            Config proxied = withProxy(config, identity);
+            return AddressRefresh.apply(
+                    withNoDeployersByDefault(certificate.isPresent() ? proxied : withIdentity(proxied, identity)),
                     identity,
-                    peers -> LocalMachine.routedAddress(peers, route(Section.at(routed, ROOT))));
+                    peers -> LocalMachine.routedAddress(peers, proxySettings(Section.at(proxied, ROOT))));
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }
@@ -143,7 +144,7 @@ public final class Enrolment {
         Section banyan = Section.at(config, ROOT);
         return banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty()
                 ? config
-                : config.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(List.of(), ORIGIN));
+                : config.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(List.of(), CONFIG_ORIGIN));
     }
 
     private static Config withProxy(Config config, IdentityDirectory identity) throws IOException {
@@ -154,25 +155,27 @@ public final class Enrolment {
         ProxySettings recorded = identity.proxy(link.texts("no-proxy", List.of()));
         return recorded.proxy()
                 .map(proxy -> config.withValue(
-                                ROOT + ".link.proxy", ConfigValueFactory.fromAnyRef(proxy.secretUrl(), ORIGIN))
+                                ROOT + ".link.proxy",
+                                ConfigValueFactory.fromAnyRef(proxy.urlWithPassword(), CONFIG_ORIGIN))
                         .withValue(
                                 ROOT + ".link.no-proxy",
-                                ConfigValueFactory.fromAnyRef(recorded.noProxy().patterns(), ORIGIN)))
+                                ConfigValueFactory.fromAnyRef(recorded.noProxy().patterns(), CONFIG_ORIGIN)))
                 .orElse(config);
     }
 
-    private static ProxySettings route(Section banyan) {
+    private static ProxySettings proxySettings(Section banyan) {
         return ProxySettings.from(banyan.section("link"));
     }
 
     private static Config withIdentity(Config config, IdentityDirectory identity) throws IOException {
-        Config enrolment = identity.enrolment();
+        Config enrolment = identity.enrolmentSettings();
         Config completed = withDefaults(
-                withHosts(config, enrolment.getStringList("edge-seeds")),
+                withDefaultHosts(config, enrolment.getStringList("edge-seeds")),
                 enrolment.root().unwrapped());
         List<String> deployers = identity.deployers(Section.at(config, ROOT));
         if (!deployers.isEmpty()) {
-            completed = completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
+            completed =
+                    completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, CONFIG_ORIGIN));
         }
         SecuritySettings.Files files = identity.files();
         return withDefaults(
@@ -183,7 +186,7 @@ public final class Enrolment {
                         "security.trusted", files.trusted().toString()));
     }
 
-    private static boolean hasOwnCertificate(Section banyan) {
+    private static boolean hasConfiguredCertificate(Section banyan) {
         return banyan.section("security").optionalPath("certificate").isPresent();
     }
 
@@ -192,8 +195,8 @@ public final class Enrolment {
     }
 
     /** Sets the default hosts of the link and control ports. They are chosen at each start, because the address of a container changes. */
-    private static Config withHosts(Config config, List<String> peers) {
-        String address = LocalMachine.addressToward(peers, route(Section.at(config, ROOT)));
+    private static Config withDefaultHosts(Config config, List<String> peers) {
+        String address = LocalMachine.addressToward(peers, proxySettings(Section.at(config, ROOT)));
         Map<String, Object> hosts = new TreeMap<>();
         for (String channel : List.of("link", "control")) {
             Section section = Section.at(config, ROOT).section(channel);
@@ -214,7 +217,7 @@ public final class Enrolment {
             if ("reference.conf".equals(current.origin().resource())
                     || current.unwrapped().equals("")
                     || current.unwrapped().equals(List.of())) {
-                changed = changed.withValue(key, ConfigValueFactory.fromAnyRef(entry.getValue(), ORIGIN));
+                changed = changed.withValue(key, ConfigValueFactory.fromAnyRef(entry.getValue(), CONFIG_ORIGIN));
             }
         }
         return changed;
@@ -222,18 +225,19 @@ public final class Enrolment {
 
     private static void enrol(Config config, JoinSettings join) {
         JoinToken token = join.token();
-        Section banyan = Section.at(withHosts(config, token.issuer().addresses()), ROOT);
+        Section banyan = Section.at(withDefaultHosts(config, token.issuer().addresses()), ROOT);
         IdentityDirectory identity = identity(banyan)
                 .orElseThrow(
-                        () -> banyan.bad(
+                        () -> banyan.invalid(
                                 "state-directory",
                                 "must be set when the node joins with a token, was ''; the node stores its key and certificate there"));
         String configured = banyan.optionalText("name");
         String name = configured.isEmpty()
-                ? LocalMachine.name(ListenSettings.from(banyan.section("link")).advertisedHost())
+                ? LocalMachine.defaultNodeName(
+                        ListenSettings.from(banyan.section("link")).advertisedHost())
                 : configured;
         if (!Names.NODE.matcher(name).matches()) {
-            throw banyan.bad("name", "must be a valid node name, or empty for the host name, was '" + name + "'");
+            throw banyan.invalid("name", "must be a valid node name, or empty for the host name, was '" + name + "'");
         }
         try {
             SecretFiles.createDirectory(Objects.requireNonNull(identity.path().getParent()));
@@ -247,14 +251,19 @@ public final class Enrolment {
     private static void join(Section banyan, IdentityDirectory identity, String name, JoinToken token, Duration timeout)
             throws IOException {
         identity.join(
-                token, route(banyan), name, declaration(banyan), timeout, note -> LOG.warn("node {}: {}", name, note));
+                token,
+                proxySettings(banyan),
+                name,
+                declaration(banyan),
+                timeout,
+                note -> LOG.warn("node {}: {}", name, note));
     }
 
     /** The declaration of a node that has not bound its link port yet. */
     private static Declaration declaration(Section banyan) {
         ListenSettings link = ListenSettings.from(banyan.section("link"));
         boolean isKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
-        return Declaration.of(isKnown ? link.advertised(link.port()) : "", banyan);
+        return Declaration.of(isKnown ? link.advertisedAddress(link.port()) : "", banyan);
     }
 
     /** Returns false for an unreadable file, which is reported when TLS starts. */
@@ -274,7 +283,7 @@ public final class Enrolment {
             Section banyan, IdentityDirectory identity, SecuritySettings.Files files, JoinSettings join) {
         String name = banyan.text("name");
         try {
-            Renewal renewal = new Renewal(name, identity, route(banyan), InstantSource.system());
+            Renewal renewal = new Renewal(name, identity, proxySettings(banyan), InstantSource.system());
             if (renewal.issuer().isEmpty()) {
                 return;
             }

@@ -63,30 +63,30 @@ public record IdentityDirectory(Path path) {
     }
 
     /** Whether the node has joined. */
-    public boolean exists() {
+    public boolean hasCertificate() {
         return Files.exists(files().certificate());
     }
 
     /** Returns the node's key, which is generated only if there is none, so that a repeated request does not count as another use of the token. */
-    public KeyPair keys() throws IOException {
+    public KeyPair loadOrCreateKeys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
-            SecretFiles.write(Content.of(file, Certificates.newKeys()));
+            SecretFiles.write(Content.of(file, Certificates.newKeyPair()));
         }
         try {
-            return PemFile.read(file).keysFrom(chain()).get(0).keyPair();
+            return PemFile.read(file).keyCandidates(chain()).get(0).keyPair();
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
         }
     }
 
     /** The key of an unfinished renewal. If the issuer's response was lost, the issuer knows the node only by this key. */
-    private Optional<KeyPair> nextKeys() throws IOException {
+    private Optional<KeyPair> pendingKeys() throws IOException {
         return KeyReplacement.pending(files().key(), chain());
     }
 
     private List<X509Certificate> chain() throws IOException {
-        return exists() ? PemFile.readCertificates(files().certificate()) : List.of();
+        return hasCertificate() ? PemFile.readCertificates(files().certificate()) : List.of();
     }
 
     public X509Certificate certificate() throws IOException {
@@ -102,19 +102,19 @@ public record IdentityDirectory(Path path) {
      */
     public void join(
             JoinToken token,
-            ProxySettings route,
+            ProxySettings proxySettings,
             String name,
             Declaration declaration,
             Duration timeout,
             Consumer<String> notes)
             throws IOException {
-        KeyPair keys = keys();
+        KeyPair keys = loadOrCreateKeys();
         byte[] request =
-                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
-        EnrolResponse.Granted granted = new IssuerClient(token.issuer(), route)
-                .request(request, timeout, why -> notes.accept(why + "; retrying for " + Durations.text(timeout)));
+                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), pendingKeys());
+        EnrolResponse.Granted granted = new IssuerClient(token.issuer(), proxySettings)
+                .request(request, timeout, why -> notes.accept(why + "; retrying for " + Durations.format(timeout)));
         store(name, granted, token.issuer(), declaration);
-        Renewal.clockAdvice(granted.issuerTime(), Instant.now()).ifPresent(notes);
+        Renewal.clockSkewWarning(granted.issuerTime(), Instant.now()).ifPresent(notes);
     }
 
     /**
@@ -122,17 +122,18 @@ public record IdentityDirectory(Path path) {
      *
      * @return false if the issuer refuses the certificate, for example after a revocation; true if it accepts it or is unreachable
      */
-    public boolean isAccepted(IssuerLocation issuer, ProxySettings route, Declaration declaration) throws IOException {
+    public boolean redeclare(IssuerLocation issuer, ProxySettings proxySettings, Declaration declaration)
+            throws IOException {
         Signer own = Signer.read(files().key(), files().certificate());
         try {
-            new IssuerClient(issuer, route)
+            new IssuerClient(issuer, proxySettings)
                     .request(EnrolRequest.of(
                                     EnrolRequest.Purpose.DECLARE,
                                     issuer.keyId(),
-                                    enrolment().getString("name"),
+                                    enrolmentSettings().getString("name"),
                                     own,
                                     declaration)
-                            .encode(own.key(), nextKeys()));
+                            .encode(own.key(), pendingKeys()));
             remember(issuer, declaration);
             // The issuer may have moved while this node was off.
             remember(issuer);
@@ -142,13 +143,13 @@ public record IdentityDirectory(Path path) {
         }
     }
 
-    /** Stores a certificate for {@link #keys}, with the settings that came with it. */
+    /** Stores a certificate for {@link #loadOrCreateKeys}, with the settings that came with it. */
     public void store(String name, EnrolResponse.Granted granted, IssuerLocation issuer, Declaration declaration)
             throws IOException {
         granted.requireAnchored();
         // Keep the edge seeds of the first join. The configuration has a copy of them, which would otherwise differ and
         // count as edited.
-        boolean isRejoin = exists()
+        boolean isRejoin = hasCertificate()
                 && hasEnrolment()
                 && issuer().filter(known -> known.keyId().equals(issuer.keyId()))
                         .isPresent();
@@ -162,14 +163,14 @@ public record IdentityDirectory(Path path) {
                 "seed-nodes",
                 granted.seedNodes(),
                 "edge-seeds",
-                isRejoin ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
+                isRejoin ? enrolmentSettings().getStringList("edge-seeds") : granted.edgeSeeds());
         remember(issuer);
         remember(issuer, declaration);
         SecretFiles.write(
                 path,
                 List.of(
-                        content("enrolment.conf", settings),
-                        content(DEPLOYERS, Map.of("from", granted.deployers())),
+                        configFile("enrolment.conf", settings),
+                        configFile(DEPLOYERS, Map.of("from", granted.deployers())),
                         Content.of(files().trusted(), granted.trusted()),
                         Content.of(files().certificate(), granted.chain())));
     }
@@ -180,7 +181,7 @@ public record IdentityDirectory(Path path) {
     }
 
     /** The settings that the node received when it joined, by their keys below {@code banyan}. */
-    public Config enrolment() throws IOException {
+    public Config enrolmentSettings() throws IOException {
         return read("enrolment.conf", IdentityDirectory::requireEnrolment)
                 .orElseThrow(() -> new IOException(path + " is incomplete; restore it, or remove it and join again"));
     }
@@ -198,7 +199,7 @@ public record IdentityDirectory(Path path) {
 
     /** Stores the address that {@link #address} will return. */
     public void storeAddress(Address address) throws IOException {
-        SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
+        SecretFiles.write(configFile(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
     }
 
     /**
@@ -221,14 +222,15 @@ public record IdentityDirectory(Path path) {
      *
      * @param noProxy the configured patterns, which are not recorded
      */
-    public void storeProxy(ProxySettings route, List<String> noProxy) throws IOException {
-        if (route.proxy().isEmpty()) {
+    public void storeProxy(ProxySettings proxySettings, List<String> noProxy) throws IOException {
+        if (proxySettings.proxy().isEmpty()) {
             AtomicFile.at(path.resolve(PROXY)).delete();
             return;
         }
-        List<String> patterns = new ArrayList<>(route.noProxy().patterns());
+        List<String> patterns = new ArrayList<>(proxySettings.noProxy().patterns());
         patterns.removeAll(new HostPatterns(noProxy).patterns());
-        Content open = content(PROXY, Map.of("url", route.proxy().get().secretUrl(), "no-proxy", patterns));
+        Content open =
+                configFile(PROXY, Map.of("url", proxySettings.proxy().get().urlWithPassword(), "no-proxy", patterns));
         SecretFiles.write(Content.secret(open.file(), open.text()));
     }
 
@@ -240,12 +242,12 @@ public record IdentityDirectory(Path path) {
     }
 
     void remember(IssuerLocation issuer) throws IOException {
-        SecretFiles.write(content("issuer.conf", Map.of("addresses", issuer.addresses(), "key", issuer.keyId())));
+        SecretFiles.write(configFile("issuer.conf", Map.of("addresses", issuer.addresses(), "key", issuer.keyId())));
     }
 
     /** Records that this issuer has received the declaration. */
     void remember(IssuerLocation issuer, Declaration declared) throws IOException {
-        SecretFiles.write(content("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
+        SecretFiles.write(configFile("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
     }
 
     /** Whether this issuer has received the declaration. False if the record is unreadable, so that the node declares again. */
@@ -259,11 +261,11 @@ public record IdentityDirectory(Path path) {
         }
     }
 
-    private Content content(String name, Map<String, Object> values) {
+    private Content configFile(String name, Map<String, Object> values) {
         String text = ConfigFactory.parseMap(values)
                 .root()
                 .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
-        return Content.open(path.resolve(name), "format=" + FORMAT + "\n" + text);
+        return Content.worldReadable(path.resolve(name), "format=" + FORMAT + "\n" + text);
     }
 
     private <T> Optional<T> read(String name, Function<Config, T> reader) throws IOException {

@@ -42,14 +42,14 @@ import javax.net.ssl.X509TrustManager;
 
 /** Sends requests to the certificate issuer. Nothing is sent before the server has proved that it has the pinned key. All methods block. */
 public final class IssuerClient {
-    private static final int CONNECT_MILLIS = 5_000;
-    private static final int READ_MILLIS = 10_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+    private static final int READ_TIMEOUT_MILLIS = 10_000;
     private static final Duration TUNNEL_TIMEOUT = Duration.ofSeconds(10);
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final IssuerLocation issuer;
-    private final ProxySettings route;
+    private final ProxySettings proxySettings;
 
     /** A client that connects directly. */
     public IssuerClient(IssuerLocation issuer) {
@@ -57,9 +57,9 @@ public final class IssuerClient {
     }
 
     /** A client that uses the given proxy settings. */
-    public IssuerClient(IssuerLocation issuer, ProxySettings route) {
+    public IssuerClient(IssuerLocation issuer, ProxySettings proxySettings) {
         this.issuer = issuer;
-        this.route = route;
+        this.proxySettings = proxySettings;
     }
 
     interface Attempt<T> {
@@ -78,20 +78,20 @@ public final class IssuerClient {
 
     /** Sends a request once. */
     public EnrolResponse.Granted request(byte[] request) throws EnrolException {
-        return granted(withConnection(socket -> exchange(socket, request)));
+        return requireGranted(withConnection(socket -> exchange(socket, request)));
     }
 
     /**
      * Sends a request until it is granted, is refused permanently, or the timeout expires.
      *
-     * @param waiting receives the reason for the first retry
+     * @param onFirstRetry receives the reason for the first retry
      */
-    public EnrolResponse.Granted request(byte[] request, Duration timeout, Consumer<String> waiting)
+    public EnrolResponse.Granted request(byte[] request, Duration timeout, Consumer<String> onFirstRetry)
             throws EnrolException {
-        return retrying(() -> request(request), timeout, waiting);
+        return retrying(() -> request(request), timeout, onFirstRetry);
     }
 
-    static <T> T retrying(Attempt<T> work, Duration timeout, Consumer<String> waiting) throws EnrolException {
+    static <T> T retrying(Attempt<T> work, Duration timeout, Consumer<String> onFirstRetry) throws EnrolException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         for (int attempt = 0; ; attempt++) {
             try {
@@ -102,7 +102,7 @@ public final class IssuerClient {
                     throw e;
                 }
                 if (attempt == 0) {
-                    waiting.accept(String.valueOf(e.getMessage()));
+                    onFirstRetry.accept(String.valueOf(e.getMessage()));
                 }
                 long pauseNanos = BACKOFF.delayNanos(attempt);
                 // Randomised, because a whole fleet may have started at once.
@@ -112,7 +112,7 @@ public final class IssuerClient {
         }
     }
 
-    static EnrolResponse.Granted granted(EnrolResponse response) throws EnrolException {
+    static EnrolResponse.Granted requireGranted(EnrolResponse response) throws EnrolException {
         if (response instanceof EnrolResponse.Refused refused) {
             throw new EnrolException(refused.cause(), "the issuer refused: " + refused.text());
         }
@@ -121,19 +121,20 @@ public final class IssuerClient {
 
     private <T> T withConnection(Exchange<T> exchange) throws EnrolException {
         List<String> failures = new ArrayList<>();
-        boolean onlyImpostors = true;
-        boolean onlyProxies = true;
+        boolean onlyKeyMismatches = true;
+        boolean onlyProxyFailures = true;
         boolean mayRetry = false;
         for (String address : issuer.addresses()) {
-            Pin pin = new Pin();
+            PinnedKeyTrustManager pin = new PinnedKeyTrustManager();
             try (Socket plain = open(DataAddress.parse(address));
                     SSLSocket socket = handshake(plain, pin)) {
                 return exchange.run(socket);
             } catch (IOException e) {
-                onlyImpostors &= pin.mismatched;
-                onlyProxies &= e instanceof ProxyException;
+                onlyKeyMismatches &= pin.mismatched;
+                onlyProxyFailures &= e instanceof ProxyException;
                 mayRetry |= !(e instanceof ProxyException refusal && refusal.isPermanent());
-                String via = route.proxyFor(DataAddress.parse(address))
+                String via = proxySettings
+                        .proxyFor(DataAddress.parse(address))
                         .filter(proxy -> !(e instanceof ProxyException))
                         .map(proxy -> " through the proxy " + proxy)
                         .orElse("");
@@ -142,7 +143,7 @@ public final class IssuerClient {
             }
         }
         String all = String.join("; ", failures);
-        throw onlyImpostors
+        throw onlyKeyMismatches
                 ? new EnrolException(
                         Cause.DENIED,
                         "no issuer found, and no secret was sent: " + all
@@ -150,7 +151,7 @@ public final class IssuerClient {
                 : new EnrolException(
                         Cause.RETRY,
                         "cannot reach the issuer: " + all
-                                + (onlyProxies
+                                + (onlyProxyFailures
                                         ? ""
                                         : "; check that its node is running and that firewalls allow this port"),
                         mayRetry);
@@ -160,11 +161,11 @@ public final class IssuerClient {
         if (failure instanceof UnknownHostException) {
             return "unknown host";
         }
-        return failure instanceof EOFException ? "the connection was closed" : NodeTls.reason(failure);
+        return failure instanceof EOFException ? "the connection was closed" : NodeTls.rootCauseMessage(failure);
     }
 
     private Socket open(InetSocketAddress address) throws IOException {
-        HttpProxy proxy = route.proxyFor(address).orElse(null);
+        HttpProxy proxy = proxySettings.proxyFor(address).orElse(null);
         if (proxy == null) {
             return connect(address);
         }
@@ -195,8 +196,8 @@ public final class IssuerClient {
                     throw exchange.timedOut(TUNNEL_TIMEOUT);
                 }
                 socket.setSoTimeout((int) leftMillis);
-            } while (!exchange.received(in.readByte()));
-            socket.setSoTimeout(READ_MILLIS);
+            } while (!exchange.consume(in.readByte()));
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         } catch (ProxyException e) {
             throw e;
         } catch (IOException e) {
@@ -209,8 +210,8 @@ public final class IssuerClient {
         for (InetAddress host : InetAddress.getAllByName(address.getHostString())) {
             Socket socket = new Socket(Proxy.NO_PROXY);
             try {
-                socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_MILLIS);
-                socket.setSoTimeout(READ_MILLIS);
+                socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_TIMEOUT_MILLIS);
+                socket.setSoTimeout(READ_TIMEOUT_MILLIS);
                 socket.setTcpNoDelay(true);
                 return socket;
             } catch (IOException e) {
@@ -221,7 +222,7 @@ public final class IssuerClient {
         throw failure;
     }
 
-    private static SSLSocket handshake(Socket plain, Pin pin) throws IOException {
+    private static SSLSocket handshake(Socket plain, PinnedKeyTrustManager pin) throws IOException {
         SSLContext context;
         try {
             context = SSLContext.getInstance("TLSv1.3");
@@ -261,7 +262,7 @@ public final class IssuerClient {
     }
 
     /** Accepts exactly one key. The certificate around it is irrelevant, so a wrong clock cannot fail the handshake. */
-    private final class Pin implements X509TrustManager {
+    private final class PinnedKeyTrustManager implements X509TrustManager {
         private boolean mismatched;
 
         @Override

@@ -12,13 +12,13 @@ import java.util.Optional;
 /** Reads {@code banyan.join}. The token is read only when it is needed, so a node that has joined does not depend on it. */
 public final class JoinSettings {
     private final Section join;
-    private final String variable;
+    private final String environmentToken;
     private final Duration timeout;
 
-    /** @param environment the environment variables, which may contain {@link JoinToken#VARIABLE} */
+    /** @param environment the environment variables, which may contain {@link JoinToken#ENVIRONMENT_VARIABLE} */
     public JoinSettings(Section join, Map<String, String> environment) {
         this.join = join;
-        this.variable = environment.getOrDefault(JoinToken.VARIABLE, "");
+        this.environmentToken = environment.getOrDefault(JoinToken.ENVIRONMENT_VARIABLE, "");
         this.timeout = join.duration("timeout", Duration.ofSeconds(60));
     }
 
@@ -31,7 +31,7 @@ public final class JoinSettings {
     public boolean hasToken() {
         return !join.optionalText("token").isBlank()
                 || join.optionalPath("token-file").isPresent()
-                || !variable.isBlank();
+                || !environmentToken.isBlank();
     }
 
     /**
@@ -46,10 +46,10 @@ public final class JoinSettings {
             if (!text.isBlank()) {
                 return JoinToken.parse(text);
             }
-            return file.isPresent() ? JoinToken.read(file.get()) : JoinToken.parse(variable);
+            return file.isPresent() ? JoinToken.read(file.get()) : JoinToken.parse(environmentToken);
         } catch (IOException e) {
-            throw JoinToken.resembles(file.toString())
-                    ? join.bad(
+            throw JoinToken.looksLikeToken(file.toString())
+                    ? join.invalid(
                             "token-file", "must be the path of a file, but is a token; set banyan.join.token instead")
                     : join.unavailable(
                             "token-file",
@@ -57,8 +57,8 @@ public final class JoinSettings {
                                     + SecretFiles.reason(e));
         } catch (IllegalArgumentException e) {
             throw text.isBlank() && file.isEmpty()
-                    ? new ConfigException.Generic(JoinToken.VARIABLE + ": " + e.getMessage())
-                    : join.bad(text.isBlank() ? "token-file" : "token", String.valueOf(e.getMessage()));
+                    ? new ConfigException.Generic(JoinToken.ENVIRONMENT_VARIABLE + ": " + e.getMessage())
+                    : join.invalid(text.isBlank() ? "token-file" : "token", String.valueOf(e.getMessage()));
         }
     }
 }

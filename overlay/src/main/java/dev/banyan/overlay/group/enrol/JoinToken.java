@@ -25,13 +25,13 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
     public static final String PROOF_SEPARATOR = "~";
 
     /** The environment variable that enrols a node at its first start. */
-    public static final String VARIABLE = "BANYAN_JOIN_TOKEN";
+    public static final String ENVIRONMENT_VARIABLE = "BANYAN_JOIN_TOKEN";
 
     private static final String PREFIX = "banyan1.";
     private static final int ID_BYTES = 6;
     private static final int SECRET_BYTES = 16;
-    private static final int KEY_BYTES = 32;
-    private static final int FIXED_BYTES = ID_BYTES + SECRET_BYTES + KEY_BYTES;
+    private static final int KEY_ID_BYTES = 32;
+    private static final int FIXED_BYTES = ID_BYTES + SECRET_BYTES + KEY_ID_BYTES;
     private static final int FILE_BYTES_MAX = 16_384;
     private static final HexFormat HEX = HexFormat.of();
 
@@ -53,7 +53,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
     }
 
     /** Whether the text looks like a token, and must therefore not be shown. */
-    public static boolean resembles(String text) {
+    public static boolean looksLikeToken(String text) {
         return text.contains(PREFIX);
     }
 

@@ -35,9 +35,9 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         if (pending.isPresent()) {
             return new KeyReplacement(files, current, pending);
         }
-        KeyPair next = Certificates.newKeys();
+        KeyPair next = Certificates.newKeyPair();
         try {
-            write(files.key(), List.of(pair(current), next), current.chain());
+            write(files.key(), List.of(keyPairOf(current), next), current.chain());
             return new KeyReplacement(files, current, Optional.of(next));
         } catch (IOException e) {
             LOG.warn("the renewal keeps the key in {}: {}", files.key(), e.getMessage());
@@ -47,18 +47,18 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
 
     /** The next key of an unfinished replacement. */
     static Optional<KeyPair> pending(Path keyFile, List<X509Certificate> current) throws IOException {
-        List<PemFile> keys = PemFile.read(keyFile).keysFrom(current);
+        List<PemFile> keys = PemFile.read(keyFile).keyCandidates(current);
         return keys.size() > 1 ? Optional.of(keys.get(1).keyPair()) : Optional.empty();
     }
 
     /** The key to be certified. */
     public PublicKey requestedKey() {
-        return next.orElseGet(() -> pair(current)).getPublic();
+        return next.orElseGet(() -> keyPairOf(current)).getPublic();
     }
 
     /** Installs a certificate for the next or the current key; an issuer of an earlier release certifies the current one. */
     public void finish(List<X509Certificate> chain) throws IOException {
-        KeyPair certified = Stream.concat(next.stream(), Stream.of(pair(current)))
+        KeyPair certified = Stream.concat(next.stream(), Stream.of(keyPairOf(current)))
                 .filter(keys -> keys.getPublic().equals(chain.get(0).getPublicKey()))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the issuer returned a certificate for another key"));
@@ -68,7 +68,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         }
     }
 
-    private static KeyPair pair(Signer signer) {
+    private static KeyPair keyPairOf(Signer signer) {
         return new KeyPair(signer.certificate().getPublicKey(), signer.key());
     }
 

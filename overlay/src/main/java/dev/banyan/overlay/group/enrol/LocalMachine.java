@@ -28,23 +28,23 @@ public final class LocalMachine {
     /** Reserved for documentation (RFC 5737 and 3849), so they are reached by the default route. No packet is sent to them. */
     private static final List<String> DEFAULT_ROUTE_PROBES = List.of("192.0.2.1:9", "[2001:db8::1]:9");
 
-    private static final int LABEL_CHARS_MAX = 64;
+    private static final int NAME_CHARS_MAX = 64;
 
     private LocalMachine() {}
 
     /** The host name in lower case, adjusted to be a valid node name. If the host name is missing or {@code localhost}, the name is derived from the address. */
-    public static String name(String address) {
+    public static String defaultNodeName(String address) {
         String host = hostName().strip().toLowerCase(Locale.ROOT);
         if (host.isEmpty() || host.startsWith("localhost") || host.equals("(none)")) {
-            return label("node-" + address);
+            return sanitizedName("node-" + address);
         }
-        return Names.NODE.matcher(host).matches() ? host : label(host);
+        return Names.NODE.matcher(host).matches() ? host : sanitizedName(host);
     }
 
     /** Replaces the characters that a node name cannot contain, and keeps only the end of a long text. */
-    public static String label(String text) {
+    public static String sanitizedName(String text) {
         String label = text.replaceAll("[^A-Za-z0-9_]+", "-");
-        label = label.substring(Math.max(0, label.length() - LABEL_CHARS_MAX)).replaceAll("^[-_]+|-+$", "");
+        label = label.substring(Math.max(0, label.length() - NAME_CHARS_MAX)).replaceAll("^[-_]+|-+$", "");
         return label.isEmpty() ? "node" : label;
     }
 
@@ -66,16 +66,16 @@ public final class LocalMachine {
     }
 
     /** As {@link #addressToward(List)}, but uses the route to the proxy for peers that are reached through one. */
-    public static String addressToward(List<String> peers, ProxySettings route) {
-        return routedAddress(peers, route)
+    public static String addressToward(List<String> peers, ProxySettings proxySettings) {
+        return routedAddress(peers, proxySettings)
                 .or(() -> anyAddress().map(NetUtil::toAddressString))
                 .orElse(LOOPBACK);
     }
 
     /** As {@link #addressToward}, but empty if there is no route, for example before the network is up. */
-    static Optional<String> routedAddress(List<String> peers, ProxySettings route) {
+    static Optional<String> routedAddress(List<String> peers, ProxySettings proxySettings) {
         return Stream.concat(
-                        peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), route)),
+                        peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), proxySettings)),
                         DEFAULT_ROUTE_PROBES.stream().map(peer -> sourceAddress(DataAddress.parse(peer))))
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -83,8 +83,8 @@ public final class LocalMachine {
     }
 
     /** Uses the route to the proxy, if any. For a proxy on loopback, uses the route to the peer, unless only the proxy can resolve the peer's name. */
-    private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings route) {
-        Optional<HttpProxy> proxy = route.proxyFor(peer);
+    private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings proxySettings) {
+        Optional<HttpProxy> proxy = proxySettings.proxyFor(peer);
         return proxy.flatMap(via -> sourceAddress(via.address()))
                 .filter(own -> !own.isLoopbackAddress())
                 .or(() -> proxy.isPresent() && peer.isUnresolved() ? Optional.empty() : sourceAddress(peer));
@@ -127,7 +127,7 @@ public final class LocalMachine {
     }
 
     /** Whether this is a loopback address that the system lacks. Linux has all of 127.0.0.0/8, but macOS only 127.0.0.1. */
-    public static boolean lacksLoopbackAddress(String host) {
+    public static boolean isUnavailableLoopback(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         return literal != null && literal.isLoopbackAddress() && !canBind(literal);
     }

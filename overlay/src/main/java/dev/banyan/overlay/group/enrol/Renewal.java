@@ -32,7 +32,7 @@ public final class Renewal {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
     /** The longest retry delay is the certificate's lifetime divided by this, but at most {@link #RETRY_MAX}. */
-    private static final int RETRY_PARTS = 40;
+    private static final int RETRY_LIFETIME_DIVISOR = 40;
 
     /** Renewal is due after 50 to 60 % of the lifetime, so that nodes that joined together do not renew together. */
     private static final int DUE_PERMILLE_MIN = 500;
@@ -47,26 +47,26 @@ public final class Renewal {
      */
     public record Status(List<String> issuer, Instant due, Optional<String> problem) {}
 
-    private final String node;
+    private final String nodeName;
     private final IdentityDirectory identity;
-    private final ProxySettings route;
+    private final ProxySettings proxySettings;
     private final InstantSource clock;
     private volatile Optional<IssuerLocation> issuer;
     private volatile Optional<String> problem = Optional.empty();
-    private volatile @Nullable Function<byte[], EnrolResponse> local;
+    private volatile @Nullable Function<byte[], EnrolResponse> localIssuer;
     private volatile boolean stopped;
 
     // Guarded by this object.
     private Optional<Declaration> declared = Optional.empty();
-    private volatile long notBeforeNanos = System.nanoTime();
-    private long warnNanos = System.nanoTime();
+    private volatile long nextAttemptNanos = System.nanoTime();
+    private long nextWarningNanos = System.nanoTime();
 
     /** Reads the issuer's location, if the node has stored one. Blocks. */
-    public Renewal(String node, IdentityDirectory identity, ProxySettings route, InstantSource clock)
+    public Renewal(String nodeName, IdentityDirectory identity, ProxySettings proxySettings, InstantSource clock)
             throws IOException {
-        this.node = node;
+        this.nodeName = nodeName;
         this.identity = identity;
-        this.route = route;
+        this.proxySettings = proxySettings;
         this.clock = clock;
         this.issuer = identity.issuer();
     }
@@ -88,11 +88,11 @@ public final class Renewal {
     }
 
     /** Returns a warning if the two clocks differ enough to matter. */
-    static Optional<String> clockAdvice(Instant issuerTime, Instant now) {
+    static Optional<String> clockSkewWarning(Instant issuerTime, Instant now) {
         Duration skew = Duration.between(issuerTime, now);
         return skew.abs().compareTo(CLOCK_SKEW_MAX) <= 0
                 ? Optional.empty()
-                : Optional.of("this machine's clock is " + Durations.rounded(skew.abs())
+                : Optional.of("this machine's clock is " + Durations.formatRounded(skew.abs())
                         + (skew.isNegative() ? " behind" : " ahead of")
                         + " the issuer's, so certificates may appear invalid; synchronise the clocks");
     }
@@ -102,8 +102,8 @@ public final class Renewal {
     }
 
     /** Passes all requests to a handler instead of opening a connection. Used when this node is the issuer. */
-    public void useLocal(Function<byte[], EnrolResponse> handler) {
-        local = handler;
+    public void useLocalIssuer(Function<byte[], EnrolResponse> handler) {
+        localIssuer = handler;
     }
 
     /**
@@ -111,17 +111,17 @@ public final class Renewal {
      *
      * @param authority the CA that signed the announcement
      */
-    public void announced(IssuerLocation location, X509Certificate authority, X509Certificate own) {
+    public void issuerAnnounced(IssuerLocation location, X509Certificate authority, X509Certificate own) {
         if (issuer.equals(Optional.of(location))
-                || !(identity.exists() || Certificates.isAnchored(List.of(own), List.of(authority)))) {
+                || !(identity.hasCertificate() || Certificates.isAnchored(List.of(own), List.of(authority)))) {
             return;
         }
         issuer = Optional.of(location);
-        notBeforeNanos = System.nanoTime();
+        nextAttemptNanos = System.nanoTime();
         try {
             identity.remember(location);
         } catch (IOException e) {
-            LOG.warn("node {} cannot save the address of the issuer: {}", node, e.getMessage());
+            LOG.warn("node {} cannot save the address of the issuer: {}", nodeName, e.getMessage());
         }
     }
 
@@ -142,11 +142,11 @@ public final class Renewal {
      *
      * @return whether the certificate file has been replaced
      */
-    public synchronized boolean poll(Signer own, SecuritySettings.Files files, Declaration declaration) {
+    public synchronized boolean renewOrDeclareIfDue(Signer own, SecuritySettings.Files files, Declaration declaration) {
         IssuerLocation location = issuer.orElse(null);
         boolean isDue = clock.instant().isAfter(dueAt(own.certificate()));
         if (location == null
-                || System.nanoTime() - notBeforeNanos < 0
+                || System.nanoTime() - nextAttemptNanos < 0
                 || (!isDue && declared.equals(Optional.of(declaration)))) {
             return false;
         }
@@ -154,7 +154,7 @@ public final class Renewal {
             if (isDue) {
                 X509Certificate renewed = renew(files, declaration);
                 // Bounds the rate if this clock is so far ahead that every new certificate appears due.
-                notBeforeNanos =
+                nextAttemptNanos =
                         System.nanoTime() + lifetime(renewed).dividedBy(4).toNanos();
             } else if (!identity.hasDeclared(location, declaration)) {
                 send(location, Purpose.DECLARE, own, KeyReplacement.pending(files.key(), own.chain()), declaration);
@@ -172,15 +172,15 @@ public final class Renewal {
         long now = System.nanoTime();
         long retryNanos = Math.max(
                 2,
-                Collections.min(List.of(RETRY_MAX, lifetime(own).dividedBy(RETRY_PARTS)))
+                Collections.min(List.of(RETRY_MAX, lifetime(own).dividedBy(RETRY_LIFETIME_DIVISOR)))
                         .toNanos());
-        notBeforeNanos = now + ThreadLocalRandom.current().nextLong(retryNanos / 2, retryNanos);
+        nextAttemptNanos = now + ThreadLocalRandom.current().nextLong(retryNanos / 2, retryNanos);
         problem = Optional.of(reason);
-        if (isDue && !stopped && now - warnNanos >= 0) {
-            warnNanos = now + WARN_EVERY.toNanos();
+        if (isDue && !stopped && now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + WARN_EVERY.toNanos();
             LOG.warn(
                     "node {} cannot renew its certificate, which expires at {}, and keeps trying: {}",
-                    node,
+                    nodeName,
                     own.getNotAfter().toInstant(),
                     reason);
         }
@@ -195,7 +195,7 @@ public final class Renewal {
         Instant now = clock.instant();
         if (now.isBefore(renewed.getNotBefore().toInstant())
                 || now.isAfter(renewed.getNotAfter().toInstant())) {
-            throw new IOException(clockAdvice(granted.issuerTime(), now)
+            throw new IOException(clockSkewWarning(granted.issuerTime(), now)
                     .orElse("the new certificate is not valid at " + now + "; synchronise the clocks"));
         }
         if (renewed.getNotAfter()
@@ -206,7 +206,7 @@ public final class Renewal {
         }
         // Never overwrite the trusted CAs on the issuer's node: that file is the original, and the operator may just
         // have edited it.
-        if (files.equals(identity.files()) && local == null) {
+        if (files.equals(identity.files()) && localIssuer == null) {
             granted.requireAnchored();
             SecretFiles.write(Content.of(files.trusted(), granted.trusted()));
         } else if (!Certificates.isAnchored(granted.chain(), PemFile.readCertificates(files.trusted()))) {
@@ -216,7 +216,7 @@ public final class Renewal {
         replacement.finish(granted.chain());
         LOG.info(
                 "node {} renewed its certificate: serial {}, valid until {}",
-                node,
+                nodeName,
                 renewed.getSerialNumber().toString(16),
                 renewed.getNotAfter().toInstant());
         return renewed;
@@ -225,12 +225,12 @@ public final class Renewal {
     private EnrolResponse.Granted send(
             IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
             throws IOException {
-        byte[] request = EnrolRequest.of(purpose, location.keyId(), node, own, declaration)
+        byte[] request = EnrolRequest.of(purpose, location.keyId(), nodeName, own, declaration)
                 .encode(own.key(), next);
-        Function<byte[], EnrolResponse> handler = local;
+        Function<byte[], EnrolResponse> handler = localIssuer;
         EnrolResponse.Granted granted = handler == null
-                ? new IssuerClient(location, route).request(request)
-                : IssuerClient.granted(handler.apply(request));
+                ? new IssuerClient(location, proxySettings).request(request)
+                : IssuerClient.requireGranted(handler.apply(request));
         if (stopped) {
             // As after a lost response, the next start repeats the request with the stored key.
             throw new IOException("the node has stopped");

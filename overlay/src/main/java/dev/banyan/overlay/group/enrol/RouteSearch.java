@@ -38,23 +38,23 @@ public final class RouteSearch {
      * Tries the routes in turn until one works, all have failed permanently, or the time is over. Each turn has a share of the time, and at
      * least 2 s, so that a route that drops packets leaves time for the others. Blocks.
      *
-     * @param waiting receives the reason for the first retry
+     * @param onFirstRetry receives the reason for the first retry
      * @throws EnrolException with the failure of each route
      */
-    public ProxySettings run(Duration timeout, Consumer<String> waiting) throws EnrolException {
+    public ProxySettings run(Duration timeout, Consumer<String> onFirstRetry) throws EnrolException {
         // One share of the timeout is reserved for the enrolment request that follows.
         long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, timeout.toNanos() / (routes.size() + 1)));
         long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * TURN_NANOS_MIN);
-        return IssuerClient.retrying(() -> round(turnNanos, endNanos), timeout, waiting);
+        return IssuerClient.retrying(() -> tryEachRoute(turnNanos, endNanos), timeout, onFirstRetry);
     }
 
-    private ProxySettings round(long turnNanos, long endNanos) throws EnrolException {
+    private ProxySettings tryEachRoute(long turnNanos, long endNanos) throws EnrolException {
         for (ProxySettings route : routes) {
             long waitNanos = Math.min(turnNanos, endNanos - System.nanoTime());
             CompletableFuture<Optional<EnrolException>> probe = probes.get(route);
             // Repeating a wrong password could lock the account.
             if (probe == null || (waitNanos > 0 && mayRetry(probe))) {
-                probe = start(route);
+                probe = startProbe(route);
                 probes.put(route, probe);
             }
             probe.copy()
@@ -67,7 +67,7 @@ public final class RouteSearch {
                 }
             }
         }
-        throw failure(Duration.ofNanos(turnNanos));
+        throw combinedFailure(Duration.ofNanos(turnNanos));
     }
 
     private static boolean mayRetry(CompletableFuture<Optional<EnrolException>> probe) {
@@ -75,7 +75,7 @@ public final class RouteSearch {
     }
 
     /** Starts a probe on a new thread, because a name lookup has no timeout. */
-    private CompletableFuture<Optional<EnrolException>> start(ProxySettings route) {
+    private CompletableFuture<Optional<EnrolException>> startProbe(ProxySettings route) {
         return CompletableFuture.supplyAsync(
                 () -> probe(route),
                 task -> LibraryThreads.daemon("banyan-issuer-probe", task).start());
@@ -90,7 +90,7 @@ public final class RouteSearch {
         }
     }
 
-    private EnrolException failure(Duration turn) {
+    private EnrolException combinedFailure(Duration turn) {
         List<EnrolException> failures = new ArrayList<>();
         probes.forEach((route, probe) -> failures.add(probe.getNow(Optional.empty())
                 .orElseGet(() -> new EnrolException(
@@ -99,7 +99,7 @@ public final class RouteSearch {
                                 + route.proxy()
                                         .map(proxy -> " through the proxy " + proxy)
                                         .orElse("")
-                                + ": no response within " + Durations.rounded(turn)
+                                + ": no response within " + Durations.formatRounded(turn)
                                 + "; check that its node is running and that firewalls allow this port"))));
         return new EnrolException(
                 failures.stream().allMatch(one -> one.kind() == Cause.DENIED) ? Cause.DENIED : Cause.RETRY,

@@ -31,19 +31,19 @@ public final class EventHub<T> {
     }
 
     private final int bufferMax;
-    private final @Nullable LongFunction<T> missedElement;
+    private final @Nullable LongFunction<T> placeholderFactory;
     private final LongConsumer onMissed;
     private final List<StreamConsumer<T>> consumers = new ArrayList<>();
     private final Set<Buffer> buffers = new LinkedHashSet<>();
     private boolean closed;
 
     /**
-     * @param missedElement creates the placeholder for a number of missed events; null if there is none
+     * @param placeholderFactory creates the placeholder for a number of missed events; null if there is none
      * @param onMissed receives the running count at each missed event, if there is no placeholder
      */
-    public EventHub(int bufferMax, @Nullable LongFunction<T> missedElement, LongConsumer onMissed) {
+    public EventHub(int bufferMax, @Nullable LongFunction<T> placeholderFactory, LongConsumer onMissed) {
         this.bufferMax = bufferMax;
-        this.missedElement = missedElement;
+        this.placeholderFactory = placeholderFactory;
         this.onMissed = onMissed;
     }
 
@@ -89,8 +89,8 @@ public final class EventHub<T> {
 
     /** Returns false if the stream has ended. */
     private boolean offer(StreamConsumer<T> consumer, T event) {
-        if (consumer.missed > 0 && missedElement != null) {
-            if (!consumer.queue.offer(missedElement.apply(consumer.missed)).isEnqueued()) {
+        if (consumer.missed > 0 && placeholderFactory != null) {
+            if (!consumer.queue.offer(placeholderFactory.apply(consumer.missed)).isEnqueued()) {
                 consumer.missed++;
                 return !consumer.queue.isCompleted();
             }
@@ -101,7 +101,7 @@ public final class EventHub<T> {
                 return false;
             }
             consumer.missed++;
-            if (missedElement == null) {
+            if (placeholderFactory == null) {
                 onMissed.accept(consumer.missed);
             }
         }
@@ -131,20 +131,20 @@ public final class EventHub<T> {
 
         void offer(T event) {
             if (pending.size() < bufferMax) {
-                reportMissed();
+                enqueuePlaceholder();
                 pending.add(event);
                 wake.run();
                 return;
             }
             missed++;
-            if (missedElement == null) {
+            if (placeholderFactory == null) {
                 onMissed.accept(missed);
             }
         }
 
-        private void reportMissed() {
-            if (missed > 0 && missedElement != null) {
-                pending.add(missedElement.apply(missed));
+        private void enqueuePlaceholder() {
+            if (missed > 0 && placeholderFactory != null) {
+                pending.add(placeholderFactory.apply(missed));
                 missed = 0;
             }
         }
@@ -153,7 +153,7 @@ public final class EventHub<T> {
         public @Nullable T poll() {
             synchronized (EventHub.this) {
                 if (pending.isEmpty()) {
-                    reportMissed();
+                    enqueuePlaceholder();
                 }
                 return pending.poll();
             }
@@ -162,7 +162,7 @@ public final class EventHub<T> {
         @Override
         public boolean isExhausted() {
             synchronized (EventHub.this) {
-                return closed && pending.isEmpty() && (missed == 0 || missedElement == null);
+                return closed && pending.isEmpty() && (missed == 0 || placeholderFactory == null);
             }
         }
 

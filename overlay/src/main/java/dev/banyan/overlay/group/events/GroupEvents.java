@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupEvents {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
     private static final int JOURNAL_SIZE = 500;
-    private static final int SLOW_NAMES_MAX = 100;
+    private static final int SLOW_RECEIVERS_MAX = 100;
 
     private final Journal journal = new Journal(JOURNAL_SIZE);
     private final SlowReceivers slow;
@@ -25,7 +25,7 @@ public final class GroupEvents {
 
     /** @param bufferSize the number of events that are buffered for each stream or listener */
     public GroupEvents(String self, int bufferSize) {
-        this.slow = new SlowReceivers(self, SLOW_NAMES_MAX);
+        this.slow = new SlowReceivers(self, SLOW_RECEIVERS_MAX);
         this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), count -> {});
     }
 
@@ -35,7 +35,7 @@ public final class GroupEvents {
             LOG.warn("{}", impaired.detail());
         }
         journal.add(event);
-        slow.happened(event);
+        slow.countIfSlow(event);
         hub.publish(event);
         listeners.forEach(listener -> listener.accept(event));
     }

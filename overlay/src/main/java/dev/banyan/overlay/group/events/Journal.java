@@ -14,29 +14,30 @@ import java.util.stream.Stream;
  */
 public final class Journal {
     private final int capacity;
-    private final Deque<Line> own = new ArrayDeque<>();
-    private final Deque<Line> ofMembers = new ArrayDeque<>();
-    private long count;
+    private final Deque<NumberedEvent> ownEvents = new ArrayDeque<>();
+    private final Deque<NumberedEvent> memberEvents = new ArrayDeque<>();
+    private long nextNumber;
 
-    private record Line(long number, OverlayEvent event) {}
+    private record NumberedEvent(long number, OverlayEvent event) {}
 
     public Journal(int capacity) {
         this.capacity = capacity;
     }
 
     public void add(OverlayEvent event) {
-        boolean ofMember = event instanceof OverlayEvent.MemberAttached || event instanceof OverlayEvent.MemberDetached;
-        (ofMember ? ofMembers : own).addLast(new Line(count++, event));
-        if (own.size() + ofMembers.size() > capacity) {
-            (ofMembers.size() > capacity / 2 ? ofMembers : own).removeFirst();
+        boolean isMemberEvent =
+                event instanceof OverlayEvent.MemberAttached || event instanceof OverlayEvent.MemberDetached;
+        (isMemberEvent ? memberEvents : ownEvents).addLast(new NumberedEvent(nextNumber++, event));
+        if (ownEvents.size() + memberEvents.size() > capacity) {
+            (memberEvents.size() > capacity / 2 ? memberEvents : ownEvents).removeFirst();
         }
     }
 
     /** Oldest first. */
     public List<OverlayEvent> events() {
-        List<Line> lines = new ArrayList<>(own.size() + ofMembers.size());
-        Stream.of(own, ofMembers).forEach(lines::addAll);
-        lines.sort(Comparator.comparingLong(Line::number));
-        return lines.stream().map(Line::event).toList();
+        List<NumberedEvent> lines = new ArrayList<>(ownEvents.size() + memberEvents.size());
+        Stream.of(ownEvents, memberEvents).forEach(lines::addAll);
+        lines.sort(Comparator.comparingLong(NumberedEvent::number));
+        return lines.stream().map(NumberedEvent::event).toList();
     }
 }

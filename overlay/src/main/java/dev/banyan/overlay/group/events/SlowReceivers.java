@@ -12,16 +12,16 @@ final class SlowReceivers {
     private record Key(String topic, String receiver, SlowPolicy policy) {}
 
     private final String self;
-    private final int namesMax;
+    private final int countersMax;
     private final Map<Key, Long> counts = new LinkedHashMap<>();
 
     /** @param self this node's name, under which its disconnected subscribers are counted */
-    SlowReceivers(String self, int namesMax) {
+    SlowReceivers(String self, int countersMax) {
         this.self = self;
-        this.namesMax = namesMax;
+        this.countersMax = countersMax;
     }
 
-    void happened(OverlayEvent event) {
+    void countIfSlow(OverlayEvent event) {
         if (event instanceof OverlayEvent.ReceiverDemoted e) {
             count(new Key(e.topic(), e.receiver(), SlowPolicy.DEMOTE));
         } else if (event instanceof OverlayEvent.ReceiverBlocks e) {
@@ -32,8 +32,8 @@ final class SlowReceivers {
     }
 
     private void count(Key key) {
-        boolean room = counts.containsKey(key) || counts.size() < namesMax;
-        counts.merge(room ? key : new Key(SlowReceiver.OTHERS, SlowReceiver.OTHERS, key.policy()), 1L, Long::sum);
+        boolean hasRoom = counts.containsKey(key) || counts.size() < countersMax;
+        counts.merge(hasRoom ? key : new Key(SlowReceiver.OTHERS, SlowReceiver.OTHERS, key.policy()), 1L, Long::sum);
     }
 
     /** In the order of their first occurrence. */

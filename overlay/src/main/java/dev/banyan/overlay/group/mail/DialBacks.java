@@ -24,7 +24,7 @@ final class DialBacks {
     private final LinkService service;
     private final MailLinks links;
 
-    private int dialling;
+    private int dialsInProgress;
 
     DialBacks(LinkService service, MailLinks links) {
         this.service = service;
@@ -38,14 +38,14 @@ final class DialBacks {
         } catch (IllegalArgumentException e) {
             return;
         }
-        if (dialling < DIALS_MAX) {
-            dialling++;
-            service.dial(address, node, LinkKind.Mail.DIAL_BACK, new LinkKind.Mail(), new Port());
+        if (dialsInProgress < DIALS_MAX) {
+            dialsInProgress++;
+            service.dial(address, node, LinkKind.Mail.DIAL_BACK, new LinkKind.Mail(), new DialBackListener());
         }
     }
 
     /** The peer refuses the link as soon as it has verified this node. */
-    private final class Port implements LinkListener {
+    private final class DialBackListener implements LinkListener {
 
         @Override
         public Optional<EventLoop> loop() {
@@ -64,7 +64,7 @@ final class DialBacks {
 
         @Override
         public void closed(LinkEnd end) {
-            links.later(() -> dialling--);
+            links.later(() -> dialsInProgress--);
         }
     }
 }

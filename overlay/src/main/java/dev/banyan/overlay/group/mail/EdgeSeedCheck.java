@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.mail;
 
+import dev.banyan.overlay.group.membership.SeedCheck.Diagnosis;
 import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
-import dev.banyan.overlay.group.membership.SeedCheck.Seen;
 import dev.banyan.overlay.group.seed.core.SeedMessage;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
@@ -27,32 +27,32 @@ public final class EdgeSeedCheck {
      *
      * @param seeds link addresses; only the first 16 are asked
      */
-    public static List<Seen> run(LinkService service, List<String> seeds) {
-        List<CompletableFuture<Seen>> results =
+    public static List<Diagnosis> run(LinkService service, List<String> seeds) {
+        List<CompletableFuture<Diagnosis>> results =
                 seeds.stream().limit(SEEDS_MAX).map(seed -> ask(service, seed)).toList();
         return results.stream().map(CompletableFuture::join).toList();
     }
 
-    private static CompletableFuture<Seen> ask(LinkService service, String seed) {
-        Response response = new Response(seed, new CompletableFuture<>());
+    private static CompletableFuture<Diagnosis> ask(LinkService service, String seed) {
+        ResponseReceiver response = new ResponseReceiver(seed, new CompletableFuture<>());
         MailLinks links = new MailLinks(service, 1, System::nanoTime, response);
         links.later(() -> links.send(seed, MailCodec.encode(new SeedMessage.Check(0))));
         return response.result()
-                .completeOnTimeout(response.seen(Outcome.MUTE, ""), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(response.observation(Outcome.MUTE, ""), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private record Response(String seed, CompletableFuture<Seen> result) implements MailLinks.Receiver {
-        Seen seen(Outcome outcome, String detail) {
-            return new Seen(seed, outcome, detail, Optional.empty());
+    private record ResponseReceiver(String seed, CompletableFuture<Diagnosis> result) implements MailLinks.Receiver {
+        Diagnosis observation(Outcome outcome, String detail) {
+            return new Diagnosis(seed, outcome, detail, Optional.empty());
         }
 
         @Override
         public boolean received(Link link, int type, byte[] payload) throws IOException {
             if (type == MailCodec.SEED) {
                 result.complete(
-                        MailCodec.seedMessage(payload) instanceof SeedMessage.RetryLater refusal
-                                ? seen(Outcome.UNFIT, refusal.reason())
-                                : seen(Outcome.ANSWERS, ""));
+                        MailCodec.decodeSeedMessage(payload) instanceof SeedMessage.RetryLater refusal
+                                ? observation(Outcome.UNFIT, refusal.reason())
+                                : observation(Outcome.ANSWERS, ""));
             }
             return true;
         }
@@ -62,7 +62,7 @@ public final class EdgeSeedCheck {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
-            result.complete(seen(outcome(end.reason()), end.cause()));
+            result.complete(observation(outcome(end.reason()), end.cause()));
         }
 
         private static Outcome outcome(LinkReason reason) {
@@ -71,9 +71,9 @@ public final class EdgeSeedCheck {
                 case CONNECT_FAILED -> Outcome.DROPPED;
                 case BUSY, TOO_MANY_CONNECTIONS, TOO_MANY_HANDSHAKES -> Outcome.ANSWERS;
                 default ->
-                    reason.isDistrust()
+                    reason.isTrustFailure()
                             ? Outcome.DISTRUSTED
-                            : MailService.isRefusal(reason) ? Outcome.UNFIT : Outcome.MUTE;
+                            : MailService.isIncompatibility(reason) ? Outcome.UNFIT : Outcome.MUTE;
             };
         }
     }

@@ -64,7 +64,7 @@ final class MailCodec {
     }
 
     /** @throws IOException if the payload is malformed, or of an unknown kind */
-    static Envelope envelope(byte[] payload) throws IOException {
+    static Envelope decodeEnvelope(byte[] payload) throws IOException {
         int nameBytes = payload.length == 0 ? 0 : Byte.toUnsignedInt(payload[0]);
         if (payload.length <= 1 + nameBytes + 2 * Long.BYTES) {
             throw new IOException("truncated tree message of " + payload.length + " bytes");
@@ -82,7 +82,7 @@ final class MailCodec {
     }
 
     /** @throws IOException if the payload is malformed, or of an unknown kind */
-    static SeedMessage seedMessage(byte[] payload) throws IOException {
+    static SeedMessage decodeSeedMessage(byte[] payload) throws IOException {
         return SEED_MESSAGES.decode(payload);
     }
 }

@@ -71,12 +71,12 @@ final class MailLinks {
     /** @param limit maximum number of links */
     MailLinks(LinkService service, int limit, LongSupplier clock, Receiver receiver) {
         this.service = service;
-        this.loop = service.anyLoop();
+        this.loop = service.randomFileLoop();
         this.clock = clock;
         this.receiver = receiver;
         this.pool = new MailPool<>(limit, new SplittableRandom(), new Effects());
         this.wake = new Alarm(loop, clock, this::tick);
-        this.screen = new MailScreen(loop, new SeedQuestion());
+        this.screen = new MailScreen(loop, new ReleaseCheck());
     }
 
     /** Any thread. */
@@ -96,20 +96,20 @@ final class MailLinks {
     /** See {@link MailPool#send(long, NodeId, Supplier, Object)}. */
     void send(NodeId to, Supplier<Optional<String>> address, MailCodec.Encoded frame) {
         pool.send(clock.getAsLong(), to, address, frame);
-        wake.at(pool.nextWakeNanos());
+        wake.fireBy(pool.nextWakeNanos());
     }
 
     /** See {@link MailPool#send(long, String, Object)}. */
     void send(String address, MailCodec.Encoded frame) {
         pool.send(clock.getAsLong(), address, frame);
-        wake.at(pool.nextWakeNanos());
+        wake.fireBy(pool.nextWakeNanos());
     }
 
     /** Accepts or refuses a mail link that a peer has dialled. */
     void offered(OfferedLink offered) {
         OptionalInt number = pool.offered(clock.getAsLong(), offered.hello().from());
         if (number.isPresent()) {
-            offered.accept(screen.before(new Port(number.getAsInt(), Optional.empty())));
+            offered.accept(screen.wrap(new MailLinkListener(number.getAsInt(), Optional.empty())));
         } else {
             offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later", List.of());
         }
@@ -123,7 +123,7 @@ final class MailLinks {
 
     private void tick() {
         pool.tick(clock.getAsLong());
-        wake.at(pool.nextWakeNanos());
+        wake.fireBy(pool.nextWakeNanos());
     }
 
     private static void send(Link link, MailCodec.Encoded frame) {
@@ -133,7 +133,7 @@ final class MailLinks {
     }
 
     /** Recognises an unsupported release: only 0.3.0 and later state the source address in their response to a check. */
-    private static final class SeedQuestion implements MailScreen.Question {
+    private static final class ReleaseCheck implements MailScreen.Question {
         @Override
         public void ask(Link link) {
             // No search for seeds uses the sequence number 0, so the response has no other effect.
@@ -141,19 +141,23 @@ final class MailLinks {
         }
 
         @Override
-        public MailScreen.Sign read(Frame frame) {
+        public MailScreen.Evidence classify(Frame frame) {
             if (frame.type() != MailCodec.SEED) {
-                return MailScreen.Sign.NONE;
+                return MailScreen.Evidence.NONE;
             }
             try {
-                SeedMessage message = MailCodec.seedMessage(ByteBufUtil.getBytes(frame.payload()));
+                SeedMessage message = MailCodec.decodeSeedMessage(ByteBufUtil.getBytes(frame.payload()));
                 if (message instanceof SeedMessage.Introduction response) {
-                    return response.observedHost().isEmpty() ? MailScreen.Sign.OLDER : MailScreen.Sign.SUPPORTED;
+                    return response.observedHost().isEmpty()
+                            ? MailScreen.Evidence.OLDER
+                            : MailScreen.Evidence.SUPPORTED;
                 }
-                return message instanceof SeedMessage.RetryLater ? MailScreen.Sign.UNCLEAR : MailScreen.Sign.NONE;
+                return message instanceof SeedMessage.RetryLater
+                        ? MailScreen.Evidence.UNCLEAR
+                        : MailScreen.Evidence.NONE;
             } catch (IOException e) {
                 // The link's listener reports the malformed frame.
-                return MailScreen.Sign.NONE;
+                return MailScreen.Evidence.NONE;
             }
         }
     }
@@ -161,7 +165,8 @@ final class MailLinks {
     private final class Effects implements MailPool.Actions<MailCodec.Encoded> {
         @Override
         public void dial(int link, String address, Optional<NodeId> peer) {
-            Port port = new Port(link, peer.isEmpty() ? Optional.of(address) : Optional.empty());
+            MailLinkListener port =
+                    new MailLinkListener(link, peer.isEmpty() ? Optional.of(address) : Optional.empty());
             InetSocketAddress parsed;
             try {
                 parsed = DataAddress.parse(address);
@@ -174,7 +179,7 @@ final class MailLinks {
                     peer.orElse(LinkKind.Mail.ANY_NODE),
                     LinkKind.Mail.NO_GROUP,
                     new LinkKind.Mail(),
-                    screen.before(port));
+                    screen.wrap(port));
         }
 
         @Override
@@ -208,13 +213,13 @@ final class MailLinks {
     }
 
     /** The listener of one link. */
-    private final class Port implements LinkListener {
+    private final class MailLinkListener implements LinkListener {
         private final int number;
 
         /** Present while a dial to an address is under way. */
         private Optional<String> address;
 
-        Port(int number, Optional<String> address) {
+        MailLinkListener(int number, Optional<String> address) {
             this.number = number;
             this.address = address;
         }
@@ -229,7 +234,7 @@ final class MailLinks {
             address = Optional.empty();
             open.put(number, link);
             pool.opened(clock.getAsLong(), number, link.peer());
-            wake.at(pool.nextWakeNanos());
+            wake.fireBy(pool.nextWakeNanos());
             if (link.dialled()) {
                 receiver.connected(link.peer());
             }
@@ -242,10 +247,10 @@ final class MailLinks {
             pool.received(clock.getAsLong(), number);
             try {
                 if (!receiver.received(link, frame.type(), payload)) {
-                    link.ignored();
+                    link.countIgnoredMessage();
                 }
             } catch (UnknownKindException e) {
-                link.ignored();
+                link.countIgnoredMessage();
             } catch (IOException e) {
                 link.fail(LinkReason.MALFORMED_FRAME, "mail link of " + link.peer() + ": " + e.getMessage());
             }
@@ -260,7 +265,7 @@ final class MailLinks {
                     return;
                 }
                 pool.closed(clock.getAsLong(), number);
-                wake.at(pool.nextWakeNanos());
+                wake.fireBy(pool.nextWakeNanos());
                 address.ifPresent(asked -> receiver.unreachable(asked, end));
             });
         }

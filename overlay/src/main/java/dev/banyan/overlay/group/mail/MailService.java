@@ -53,7 +53,7 @@ public final class MailService {
     /**
      * The progress of an edge node in finding its groups.
      *
-     * @param waitsFor see {@link SeedCore#waitsFor}
+     * @param waitsFor see {@link SeedCore#describeWait}
      * @param refusal see {@link SeedCore#refusal}
      */
     public record Status(String waitsFor, Optional<String> refusal) {}
@@ -73,7 +73,7 @@ public final class MailService {
     private final Map<String, Session> sessions = new HashMap<>();
 
     /** When a keep-alive was last sent to each address of the latest {@link #keepOpen} call. */
-    private final Map<String, Long> keptNanos = new HashMap<>();
+    private final Map<String, Long> lastKeepAliveNanos = new HashMap<>();
 
     private volatile boolean stopped;
 
@@ -82,8 +82,8 @@ public final class MailService {
         this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());
         this.dialBacks = new DialBacks(wiring.links(), links);
         this.seeds = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
-        wiring.links().behindNat(!seeds.publicAddress().isEmpty());
-        this.wake = new Alarm(links.loop(), wiring.nanoClock(), () -> tell(seeds::tick));
+        wiring.links().setBehindNat(!seeds.publicAddress().isEmpty());
+        this.wake = new Alarm(links.loop(), wiring.nanoClock(), () -> tellSeedCore(seeds::tick));
     }
 
     /**
@@ -99,7 +99,8 @@ public final class MailService {
     public void offered(OfferedLink offered) {
         if (offered.hello().group().equals(LinkKind.Mail.DIAL_BACK)) {
             offered.refuse(LinkReason.OTHER, "the test is complete", List.of());
-            links.later(() -> tell(now -> seeds.dialledBack(now, offered.hello().from())));
+            links.later(() ->
+                    tellSeedCore(now -> seeds.dialledBack(now, offered.hello().from())));
         } else {
             links.later(() -> links.offered(offered));
         }
@@ -107,11 +108,11 @@ public final class MailService {
 
     /** Keeps mail links to these link addresses open, so that durable records arrive over them. Call it every few seconds. */
     public void keepOpen(Set<String> addresses) {
-        links.later(() -> tell(now -> {
-            keptNanos.keySet().retainAll(addresses);
-            keptNanos.values().removeIf(sentNanos -> now - sentNanos >= KEEP_ALIVE_NANOS);
+        links.later(() -> tellSeedCore(now -> {
+            lastKeepAliveNanos.keySet().retainAll(addresses);
+            lastKeepAliveNanos.values().removeIf(sentNanos -> now - sentNanos >= KEEP_ALIVE_NANOS);
             for (String address : addresses) {
-                if (keptNanos.putIfAbsent(address, now) == null) {
+                if (lastKeepAliveNanos.putIfAbsent(address, now) == null) {
                     // No search for seeds uses the sequence number 0, so the response is ignored.
                     links.send(address, MailCodec.encode(new SeedMessage.Check(0)));
                 }
@@ -123,19 +124,19 @@ public final class MailService {
     public CompletableFuture<Status> status() {
         CompletableFuture<Status> status = new CompletableFuture<>();
         links.later(() ->
-                status.complete(new Status(seeds.waitsFor(wiring.nanoClock().getAsLong()), seeds.refusal())));
+                status.complete(new Status(seeds.describeWait(wiring.nanoClock().getAsLong()), seeds.refusal())));
         return status;
     }
 
     /** See {@link SeedCore#started}. */
     public void edgeStarted() {
-        links.later(() -> tell(seeds::started));
+        links.later(() -> tellSeedCore(seeds::started));
     }
 
-    /** See {@link SeedCore#hasSeed}; never completes if the node's event loops have stopped. */
+    /** See {@link SeedCore#hasRespondingSeed}; never completes if the node's event loops have stopped. */
     public CompletableFuture<Boolean> hasSeed() {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        links.later(() -> result.complete(seeds.hasSeed()));
+        links.later(() -> result.complete(seeds.hasRespondingSeed()));
         return result;
     }
 
@@ -149,10 +150,10 @@ public final class MailService {
     }
 
     /** Runs an input with the current time, and reschedules the seed core's timer. Runs on the links' event loop. */
-    private void tell(LongConsumer input) {
+    private void tellSeedCore(LongConsumer input) {
         if (!stopped) {
             input.accept(wiring.nanoClock().getAsLong());
-            wake.at(seeds.nextWakeNanos());
+            wake.fireBy(seeds.nextWakeNanos());
         }
     }
 
@@ -172,7 +173,7 @@ public final class MailService {
                 if (!seeds.publicAddress().isEmpty()) {
                     inbox.natTested(seeds.publicAddress());
                 }
-                tell(now -> seeds.joined(now, group, self));
+                tellSeedCore(now -> seeds.joined(now, group, self));
             });
         }
 
@@ -205,14 +206,14 @@ public final class MailService {
                     if (left) {
                         sessions.remove(group);
                     }
-                    tell(now -> seeds.treeChanged(now, group, event));
+                    tellSeedCore(now -> seeds.treeChanged(now, group, event));
                 });
             }
         }
 
         @Override
         public void contactsChanged(List<NodeId> contacts) {
-            links.later(() -> tell(now -> seeds.contactsChanged(now, group, contacts)));
+            links.later(() -> tellSeedCore(now -> seeds.contactsChanged(now, group, contacts)));
         }
     }
 
@@ -221,11 +222,11 @@ public final class MailService {
         public boolean received(Link link, int type, byte[] payload) throws IOException {
             NodeId from = link.peer();
             if (type == MailCodec.SEED) {
-                SeedMessage message = MailCodec.seedMessage(payload);
+                SeedMessage message = MailCodec.decodeSeedMessage(payload);
                 SeedCore.Endpoints endpoints = new SeedCore.Endpoints(link.localHost(), link.remoteHost());
-                tell(now -> seeds.received(now, from, endpoints, message));
+                tellSeedCore(now -> seeds.received(now, from, endpoints, message));
             } else if (type == MailCodec.TREE) {
-                deliver(from, MailCodec.envelope(payload));
+                deliver(from, MailCodec.decodeEnvelope(payload));
             }
             return type == MailCodec.SEED || type == MailCodec.TREE;
         }
@@ -256,19 +257,19 @@ public final class MailService {
         @Override
         public void unreachable(String address, LinkEnd end) {
             if (end.reason() == LinkReason.CONNECTION_REFUSED) {
-                tell(now -> seeds.unreachable(now, address, "connection refused", SeedFailure.DOWN));
+                tellSeedCore(now -> seeds.unreachable(now, address, "connection refused", SeedFailure.DOWN));
             } else {
-                SeedFailure failure = isRefusal(end.reason()) ? SeedFailure.REJECTED : SeedFailure.SLOW;
-                tell(now -> seeds.unreachable(now, address, end.cause(), failure));
+                SeedFailure failure = isIncompatibility(end.reason()) ? SeedFailure.REJECTED : SeedFailure.SLOW;
+                tellSeedCore(now -> seeds.unreachable(now, address, end.cause(), failure));
             }
         }
     }
 
     /** Whether a dial failed because of the configuration or version of either node. */
-    static boolean isRefusal(LinkReason reason) {
+    static boolean isIncompatibility(LinkReason reason) {
         return switch (reason) {
             case VERSION_MISMATCH, BAD_HANDSHAKE, OTHER_CLUSTER, SELF -> true;
-            default -> reason.isDistrust();
+            default -> reason.isTrustFailure();
         };
     }
 
@@ -302,8 +303,8 @@ public final class MailService {
         }
 
         @Override
-        public void natTested(String publicAddress) {
-            wiring.links().behindNat(!publicAddress.isEmpty());
+        public void publicAddressChanged(String publicAddress) {
+            wiring.links().setBehindNat(!publicAddress.isEmpty());
             sessions.values().forEach(session -> session.inbox().natTested(publicAddress));
         }
 
@@ -313,7 +314,7 @@ public final class MailService {
         }
 
         @Override
-        public void inform(String message) {
+        public void logInfo(String message) {
             LOG.info("node {} {}", wiring.node(), message);
         }
 

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.membership;
 
-import dev.banyan.overlay.group.membership.core.ClusterPicture;
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Observation;
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Standing;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.DowningStatus;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.Observation;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -59,27 +59,27 @@ final class ClusterMembers {
     }
 
     /** Returns a snapshot of which members cannot reach which others; empty if all members reach each other. */
-    Optional<ClusterPicture> reachability(Address self) {
+    Optional<ReachabilitySnapshot> reachability(Address self) {
         if (observations.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, Standing> standings = new TreeMap<>();
+        Map<String, DowningStatus> standings = new TreeMap<>();
         members.values().forEach(member -> standings.put(hostPort(member.address()), standingOf(member)));
-        return Optional.of(new ClusterPicture(
+        return Optional.of(new ReachabilitySnapshot(
                 hostPort(self), leader.filter(self::equals).isPresent(), standings, observations, seenBy));
     }
 
-    private static Standing standingOf(Member member) {
+    private static DowningStatus standingOf(Member member) {
         MemberStatus status = member.status();
         if (status.equals(MemberStatus.joining())) {
-            return Standing.JOINING;
+            return DowningStatus.JOINING;
         }
         if (isLeaving(member)) {
-            return Standing.LEAVING;
+            return DowningStatus.LEAVING;
         }
         return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
-                ? Standing.DOWN
-                : Standing.ACTIVE;
+                ? DowningStatus.DOWN
+                : DowningStatus.ACTIVE;
     }
 
     /** Whether the member is in one of the two stages of a graceful leave. */

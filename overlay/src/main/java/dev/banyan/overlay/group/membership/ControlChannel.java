@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class ControlChannel implements TreePost {
 
     /** An ActorSystem and the references it resolved. */
-    private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
+    private record SystemWithRefs(
+            ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
 
     private final String group;
     private final ToLongFunction<NodeId> delayNanos;
     private final ScheduledExecutorService delayTimer;
-    private final int knownMax;
+    private final int cachedRefsMax;
     private final EdgeChannel edges;
-    private final Predicate<NodeId> refused;
-    private volatile @Nullable Carrier carrier;
+    private final Predicate<NodeId> isRefused;
+    private volatile @Nullable SystemWithRefs activeSystem;
     private volatile boolean cut;
 
     /**
@@ -32,22 +33,22 @@ public final class ControlChannel implements TreePost {
      *
      * @param delayNanos the emulated one-way delay to a node, for tests; 0 for none
      * @param delayTimer one thread, so that equal delays keep the order
-     * @param knownMax the capacity of the cache of resolved references
-     * @param refused selects the senders whose messages are dropped; must not block
+     * @param cachedRefsMax the capacity of the cache of resolved references
+     * @param isRefused selects the senders whose messages are dropped; must not block
      */
     public ControlChannel(
             String group,
             ToLongFunction<NodeId> delayNanos,
             ScheduledExecutorService delayTimer,
-            int knownMax,
+            int cachedRefsMax,
             EdgeChannel edges,
-            Predicate<NodeId> refused) {
+            Predicate<NodeId> isRefused) {
         this.group = group;
         this.delayNanos = delayNanos;
         this.delayTimer = delayTimer;
-        this.knownMax = knownMax;
+        this.cachedRefsMax = cachedRefsMax;
         this.edges = edges;
-        this.refused = refused;
+        this.isRefused = isRefused;
     }
 
     /** The group's access to mail links and seeds. */
@@ -56,8 +57,8 @@ public final class ControlChannel implements TreePost {
     }
 
     /** Sends through this ActorSystem from now on. */
-    public void sendBy(ControlSystem control) {
-        carrier = new Carrier(control, new ConcurrentHashMap<>());
+    public void setControlSystem(ControlSystem control) {
+        activeSystem = new SystemWithRefs(control, new ConcurrentHashMap<>());
     }
 
     @Override
@@ -80,7 +81,7 @@ public final class ControlChannel implements TreePost {
 
     @Override
     public boolean accepts(NodeId sender) {
-        return !refused.test(sender);
+        return !isRefused.test(sender);
     }
 
     /** Drops all outgoing messages from now on, so that peers see this node as dead. */
@@ -89,14 +90,14 @@ public final class ControlChannel implements TreePost {
     }
 
     private void deliver(TreeMail mail) {
-        Carrier current = carrier;
+        SystemWithRefs current = activeSystem;
         if (!cut && current != null) {
             refOf(current, mail.to()).tell(mail);
         }
     }
 
-    private ActorRef<TreeBuilder.Command> refOf(Carrier current, NodeId node) {
-        if (current.refs().size() >= knownMax) {
+    private ActorRef<TreeBuilder.Command> refOf(SystemWithRefs current, NodeId node) {
+        if (current.refs().size() >= cachedRefsMax) {
             current.refs().clear();
         }
         ControlSystem control = current.control();
@@ -104,6 +105,6 @@ public final class ControlChannel implements TreePost {
                 .computeIfAbsent(
                         node,
                         n -> control.resolve(
-                                GroupAddress.actorPath(control.system().name(), group, n)));
+                                GroupAddress.treeBuilderPath(control.system().name(), group, n)));
     }
 }

@@ -24,14 +24,14 @@ final class ControlPort {
     private static final int PROXY_CLOSE_MILLIS = 100;
 
     /** The TLS record types with which a server can respond to a ClientHello. */
-    private static final int HANDSHAKE = 22;
+    private static final int TLS_HANDSHAKE = 22;
 
-    private static final int ALERT = 21;
+    private static final int TLS_ALERT = 21;
 
     private ControlPort() {}
 
     /** Connects to {@code host:port} to find out whether a process listens there. */
-    static PortState state(String address) {
+    static PortState checkPort(String address) {
         try (Socket socket = connect(address)) {
             return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
         } catch (IOException | IllegalArgumentException e) {
@@ -57,11 +57,11 @@ final class ControlPort {
      * {@code handshake}. A node that stops or rebuilds its control plane closes the connection like one that rejects a
      * certificate, so a second handshake must confirm the result.
      */
-    static Optional<String> distrust(String address, Function<Socket, Optional<String>> handshake) {
-        return distrustOnce(address, handshake).flatMap(first -> distrustOnce(address, handshake));
+    static Optional<String> certificateRejection(String address, Function<Socket, Optional<String>> handshake) {
+        return tryHandshake(address, handshake).flatMap(first -> tryHandshake(address, handshake));
     }
 
-    private static Optional<String> distrustOnce(String address, Function<Socket, Optional<String>> handshake) {
+    private static Optional<String> tryHandshake(String address, Function<Socket, Optional<String>> handshake) {
         try {
             return handshake.apply(connect(address));
         } catch (IOException | IllegalArgumentException e) {
@@ -74,7 +74,7 @@ final class ControlPort {
      *
      * @param encrypted whether this node uses TLS
      */
-    static Optional<String> obstacle(String address, boolean encrypted) {
+    static Optional<String> tlsMismatch(String address, boolean encrypted) {
         try {
             // A stopping node closes the connection just like a node without TLS, so a second attempt must confirm the
             // absence of TLS.
@@ -107,7 +107,7 @@ final class ControlPort {
             } catch (IOException reset) {
                 return false;
             }
-            return first == HANDSHAKE || first == ALERT;
+            return first == TLS_HANDSHAKE || first == TLS_ALERT;
         }
     }
 

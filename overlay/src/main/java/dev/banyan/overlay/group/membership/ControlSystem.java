@@ -42,7 +42,7 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     }
 
     /** Does not block. */
-    public void launch(Behavior<?> behavior) {
+    public void spawnAnonymous(Behavior<?> behavior) {
         system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
     }
 

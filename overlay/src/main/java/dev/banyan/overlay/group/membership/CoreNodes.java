@@ -11,14 +11,14 @@ import java.util.function.LongConsumer;
 /** Shares a node's {@link CoreDirectory} between the {@link Membership} actor and the seed service. Thread-safe. */
 public final class CoreNodes implements CoreCluster {
     private final CoreDirectory directory;
-    private final LongConsumer listener;
+    private final LongConsumer epochListener;
     private long reportedEpoch;
     private boolean advised;
 
-    /** @param listener receives each new {@link CoreGreeting#edgeEpoch}, in order and under a lock, so it must not block */
-    public CoreNodes(CoreDirectory directory, LongConsumer listener) {
+    /** @param epochListener receives each new {@link CoreGreeting#edgeEpoch}, in order and under a lock, so it must not block */
+    public CoreNodes(CoreDirectory directory, LongConsumer epochListener) {
         this.directory = directory;
-        this.listener = listener;
+        this.epochListener = epochListener;
         this.reportedEpoch = directory.epoch();
     }
 
@@ -33,61 +33,61 @@ public final class CoreNodes implements CoreCluster {
     }
 
     @Override
-    public synchronized boolean refuses(String controlAddress) {
-        return directory.refuses(controlAddress);
+    public synchronized boolean isOutdatedMember(String controlAddress) {
+        return directory.isOutdatedMember(controlAddress);
     }
 
     @Override
-    public synchronized Optional<String> edgeObstacle() {
-        return directory.edgeObstacle();
+    public synchronized Optional<String> edgeRefusalReason() {
+        return directory.edgeRefusalReason();
     }
 
     @Override
     public synchronized Optional<String> admitEdge() {
         Optional<String> obstacle = directory.admitEdge();
-        report();
+        notifyIfEpochChanged();
         return obstacle;
     }
 
-    private void report() {
+    private void notifyIfEpochChanged() {
         if (directory.epoch() != reportedEpoch) {
             reportedEpoch = directory.epoch();
-            listener.accept(reportedEpoch);
+            epochListener.accept(reportedEpoch);
         }
     }
 
     // ---- called by the Membership actor
 
-    synchronized void started() {
-        directory.started();
+    synchronized void systemStarted() {
+        directory.systemStarted();
     }
 
-    synchronized void changed(boolean isMember, List<ClusterPeer> others) {
-        directory.changed(isMember, others);
+    synchronized void clusterChanged(boolean isMember, List<ClusterPeer> others) {
+        directory.clusterChanged(isMember, others);
     }
 
     /** Returns the advice to use edge nodes, only the first time that it applies. */
-    synchronized Optional<String> takeAdvice(int coreNodes) {
-        Optional<String> advice = advised ? Optional.empty() : CoreDirectory.advice(coreNodes);
+    synchronized Optional<String> takeSizeAdvice(int coreNodes) {
+        Optional<String> advice = advised ? Optional.empty() : CoreDirectory.sizeAdvice(coreNodes);
         advised |= advice.isPresent();
         return advice;
     }
 
-    synchronized void removed(String address) {
-        directory.removed(address);
+    synchronized void memberRemoved(String address) {
+        directory.memberRemoved(address);
     }
 
     synchronized CoreGreeting greeting() {
         return directory.greeting();
     }
 
-    synchronized void greeted(String address, CoreGreeting greeting) {
-        directory.greeted(address, greeting);
-        report();
+    synchronized void greetingReceived(String address, CoreGreeting greeting) {
+        directory.greetingReceived(address, greeting);
+        notifyIfEpochChanged();
     }
 
-    synchronized List<String> toProbe() {
-        return directory.toProbe();
+    synchronized List<String> membersToProbe() {
+        return directory.membersToProbe();
     }
 
     @Override

@@ -17,7 +17,7 @@ final class DispatcherBacklog {
     private static final long HOLD_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Executor dispatcher;
-    private volatile boolean waiting;
+    private volatile boolean probeTaskPending;
     private long submittedNanos;
     private long backlogUntilNanos = Long.MIN_VALUE;
 
@@ -26,11 +26,11 @@ final class DispatcherBacklog {
     }
 
     /** Returns whether the dispatcher is or recently was behind. Call it about once a second. */
-    boolean check(long nowNanos) {
-        if (!waiting) {
-            waiting = true;
+    boolean probe(long nowNanos) {
+        if (!probeTaskPending) {
+            probeTaskPending = true;
             submittedNanos = nowNanos;
-            dispatcher.execute(() -> waiting = false);
+            dispatcher.execute(() -> probeTaskPending = false);
         } else if (nowNanos - submittedNanos >= WAIT_NANOS_MAX) {
             backlogUntilNanos = nowNanos + HOLD_NANOS;
         }

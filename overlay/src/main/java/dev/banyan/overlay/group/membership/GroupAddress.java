@@ -15,20 +15,20 @@ public final class GroupAddress {
     /** The syntax of a cluster or group name; 1 to 64 characters. */
     public static final Pattern NAME = Names.SIMPLE;
 
-    private static final String PREFIX = "tree";
-    private static final String DESCRIBER = "describer";
-    private static final String CONTACTS = "contacts";
+    private static final String TREE_BUILDER_PREFIX = "tree";
+    private static final String DESCRIBER_PREFIX = "describer";
+    private static final String CONTACTS_PREFIX = "contacts";
 
     private GroupAddress() {}
 
     /** The name of the tree builder. */
     public static String actorName(String group, NodeId node) {
-        return actorName(PREFIX, group, node);
+        return actorName(TREE_BUILDER_PREFIX, group, node);
     }
 
     /** The name of the actor that responds to surveys. */
     public static String describerName(String group, NodeId node) {
-        return actorName(DESCRIBER, group, node);
+        return actorName(DESCRIBER_PREFIX, group, node);
     }
 
     /** The name of the node is last, because it may contain dots. */
@@ -36,7 +36,7 @@ public final class GroupAddress {
         return prefix + "." + group + "." + node.incarnation() + "." + node.name();
     }
 
-    public static String actorPath(String system, String group, NodeId node) {
+    public static String treeBuilderPath(String system, String group, NodeId node) {
         return path(system, node.address(), actorName(group, node));
     }
 
@@ -50,7 +50,7 @@ public final class GroupAddress {
 
     /** The name of the {@link GroupContacts} actor, which is the same on all nodes. */
     public static String contactsName(String group) {
-        return CONTACTS + "." + group;
+        return CONTACTS_PREFIX + "." + group;
     }
 
     static String contactsPath(String system, String group, String address) {
@@ -64,7 +64,7 @@ public final class GroupAddress {
      */
     public static Optional<NodeId> nodeOf(ActorRef<?> ref, String self) {
         String[] parts = ref.path().name().split("\\.", 4);
-        if (parts.length != 4 || !parts[0].equals(PREFIX)) {
+        if (parts.length != 4 || !parts[0].equals(TREE_BUILDER_PREFIX)) {
             return Optional.empty();
         }
         Address address = ref.path().address();

@@ -77,12 +77,12 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
             Consumer<List<NodeId>> listener) {}
 
     /** Cluster events arrive in bursts, so those within this time cause one update of the order. */
-    private static final Duration AGES_DEBOUNCE = Duration.ofMillis(200);
+    private static final Duration REORDER_DEBOUNCE = Duration.ofMillis(200);
 
     /** The maximum number of members in a response; enough to find the tree. */
     private static final int RESPONSE_MEMBERS_MAX = 32;
 
-    private static final Duration ASK_EVERY = Duration.ofMillis(300);
+    private static final Duration ASK_INTERVAL = Duration.ofMillis(300);
 
     private final Wiring wiring;
     private final TimerScheduler<Command> timers;
@@ -90,8 +90,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private final ServiceKey<TreeBuilder.Command> key;
     private final MemberSearch search;
     private List<NodeId> reported = List.of();
-    private boolean settled;
-    private boolean agesChanged;
+    private boolean mayReportAlone;
+    private boolean reorderScheduled;
     /**
      * Whether the cluster has admitted this node, as shown by a processed cluster event. Until then, the node asks each new
      * cluster member for the group's members, even if its settle time has passed.
@@ -104,8 +104,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         this.timers = timers;
         this.key = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
         this.search = new MemberSearch(wiring.self());
-        this.settled = wiring.settle().filter(Duration::isZero).isPresent();
-        this.wasAdmitted = settled;
+        this.mayReportAlone = wiring.settle().filter(Duration::isZero).isPresent();
+        this.wasAdmitted = mayReportAlone;
         context.watch(wiring.tree());
         ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
         var receptionist = context.getSystem().receptionist();
@@ -121,9 +121,9 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         Cluster.get(context.getSystem())
                 .subscriptions()
                 .tell(Subscribe.create(losses, ClusterEvent.UnreachableMember.class));
-        if (!settled) {
+        if (!mayReportAlone) {
             wiring.settle().ifPresent(settle -> timers.startSingleTimer(new Settled(), settle));
-            timers.startTimerWithFixedDelay(new AskAgain(), ASK_EVERY);
+            timers.startTimerWithFixedDelay(new AskAgain(), ASK_INTERVAL);
         }
     }
 
@@ -138,7 +138,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
                 .onMessage(MemberChanged.class, this::onMemberChanged)
                 .onMessage(Unreachable.class, this::onUnreachable)
                 .onMessage(AgesChanged.class, m -> onAgesChanged())
-                .onMessage(Settled.class, m -> onSettled())
+                .onMessage(Settled.class, m -> onSettleTimeout())
                 .onMessage(AskAgain.class, m -> onAskAgain())
                 .onMessage(MembersAsked.class, this::onMembersAsked)
                 .onMessage(MembersTold.class, this::onMembersTold)
@@ -158,26 +158,26 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         members.onEvent(changed.event());
         String address = addressOf(changed.event().member());
         if (changed.event() instanceof ClusterEvent.MemberRemoved) {
-            search.lost(address);
-        } else if ((!settled || !wasAdmitted) && search.tryAsk(address)) {
+            search.memberLost(address);
+        } else if ((!mayReportAlone || !wasAdmitted) && search.tryReserveQuestion(address)) {
             ask(address);
         }
-        if (!agesChanged) {
-            agesChanged = true;
-            timers.startSingleTimer(new AgesChanged(), AGES_DEBOUNCE);
+        if (!reorderScheduled) {
+            reorderScheduled = true;
+            timers.startSingleTimer(new AgesChanged(), REORDER_DEBOUNCE);
         }
         return this;
     }
 
     private Behavior<Command> onUnreachable(Unreachable lost) {
-        search.lost(addressOf(lost.member()));
+        search.memberLost(addressOf(lost.member()));
         return reportIfChanged();
     }
 
     private Behavior<Command> onAgesChanged() {
-        agesChanged = false;
+        reorderScheduled = false;
         wasAdmitted = true;
-        settled |= wiring.settle().isPresent() && isAloneInCluster();
+        mayReportAlone |= wiring.settle().isPresent() && isAloneInCluster();
         return reportIfChanged();
     }
 
@@ -186,8 +186,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
                 && members.all().iterator().next().status().equals(MemberStatus.up());
     }
 
-    private Behavior<Command> onSettled() {
-        settled = true;
+    private Behavior<Command> onSettleTimeout() {
+        mayReportAlone = true;
         return reportIfChanged();
     }
 
@@ -218,7 +218,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     }
 
     private Behavior<Command> onMembersTold(MembersTold answer) {
-        search.answered(answer.members());
+        search.answerReceived(answer.members());
         return reportIfChanged();
     }
 
@@ -230,7 +230,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
             return this;
         }
         List<NodeId> contacts = oldestFirst(known);
-        if ((settled || knowsOthers) && !contacts.equals(reported)) {
+        if ((mayReportAlone || knowsOthers) && !contacts.equals(reported)) {
             reported = contacts;
             wiring.listener().accept(contacts);
         }

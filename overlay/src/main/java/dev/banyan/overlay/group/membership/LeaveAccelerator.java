@@ -50,7 +50,7 @@ final class LeaveAccelerator {
             return;
         }
         if (members.all().size() <= MEMBERS_MAX) {
-            spreadOwnLeave();
+            gossipOwnLeave();
             triggerLeaderActions();
         }
     }
@@ -60,7 +60,7 @@ final class LeaveAccelerator {
         triggerLeaderActions();
     }
 
-    private void spreadOwnLeave() {
+    private void gossipOwnLeave() {
         if (members.at(cluster.selfUniqueAddress())
                 .filter(self -> self.status().equals(MemberStatus.leaving()))
                 .isEmpty()) {

@@ -2,12 +2,12 @@ package dev.banyan.overlay.group.membership;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.group.membership.core.ClusterPeer;
-import dev.banyan.overlay.group.membership.core.ClusterPicture;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.overlay.group.membership.core.CoreGreeting;
 import dev.banyan.overlay.group.membership.core.MembershipCore;
 import dev.banyan.overlay.group.membership.core.MembershipEffect;
 import dev.banyan.overlay.group.membership.core.PortState;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot;
 import dev.banyan.overlay.net.baseline.Baseline;
 import dev.banyan.overlay.net.baseline.ProbeScreen;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -182,14 +182,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param core outlives the actor; used by one actor at a time
      * @param host executes the effects that concern the whole node, on the actor's thread; must not block
      * @param starved whether the node is short of CPU time
-     * @param tls tests a peer's certificate with a handshake, as in {@link SeedCheck#look}; empty without TLS
+     * @param tls tests a peer's certificate with a handshake, as in {@link SeedCheck#diagnose}; empty without TLS
      * @param predatesBaseline whether the core node at a control address and a link address runs a release before 0.3.0; see
      *     {@link Baseline#isOlderCoreNode}
      */
     public record Wiring(
             MembershipCore core,
             CoreNodes coreNodes,
-            Consumer<MembershipEffect.ForNode> host,
+            Consumer<MembershipEffect.NodeEffect> host,
             LongSupplier nanoClock,
             BooleanSupplier starved,
             Optional<Function<Socket, Optional<String>>> tls,
@@ -203,32 +203,32 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private static final int PORT_MAX = 65_535;
 
-    private static final String NAME_ROLE = "name:";
-    private static final String PROTOCOL_ROLE = "protocol:";
+    private static final String NAME_ROLE_PREFIX = "name:";
+    private static final String PROTOCOL_ROLE_PREFIX = "protocol:";
 
-    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     /** A node that is not a member yet starts with this many faster ticks, so that nodes that start together meet sooner. */
     private static final int EARLY_TICKS = 40;
 
-    private static final Duration EARLY_TICK = Duration.ofMillis(250);
+    private static final Duration EARLY_TICK_INTERVAL = Duration.ofMillis(250);
 
     private final Wiring wiring;
     private final Cluster cluster;
     private final Effects effects = new Effects();
     private final ClusterMembers members = new ClusterMembers();
-    private final LeaveAccelerator leaves;
+    private final LeaveAccelerator leaveAccelerator;
     private final TimerScheduler<Command> timers;
     /** The members whose changes have not been passed to the core yet. */
     private final Set<UniqueAddress> changedMembers = new HashSet<>();
 
     /** Defers the handlers of probes and responses until their senders' releases have been tested. */
-    private final ProbeScreen<Consumer<Boolean>> screen = new ProbeScreen<>();
+    private final ProbeScreen<Consumer<Boolean>> releaseChecks = new ProbeScreen<>();
 
     private final StoppedPeers stoppedPeers;
     private final DispatcherBacklog backlog;
 
-    private int earlyTicks = EARLY_TICKS;
+    private int earlyTicksLeft = EARLY_TICKS;
     private boolean joinRequested;
 
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
@@ -239,7 +239,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .dispatchers()
                 .lookup(DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher")));
         this.cluster = Cluster.get(context.getSystem());
-        this.leaves = new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
+        this.leaveAccelerator =
+                new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
         context.setLoggerName(Membership.class);
         ActorRef<ClusterEvent.ClusterDomainEvent> changes =
                 context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new);
@@ -256,8 +257,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 GracefulShutdownQuarantinedEvent.class,
                 event -> new Stopped(event.uniqueAddress().address()));
         this.timers = timers;
-        timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK);
-        wiring.coreNodes().started();
+        timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK_INTERVAL);
+        wiring.coreNodes().systemStarted();
         run(wiring.core().started(now()));
     }
 
@@ -272,7 +273,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     /** The roles by which members of the cluster know each other's node names and protocol versions. */
     public static List<String> rolesOf(String nodeName) {
-        return List.of(NAME_ROLE + nodeName, PROTOCOL_ROLE + WireVersions.OWN.newest());
+        return List.of(NAME_ROLE_PREFIX + nodeName, PROTOCOL_ROLE_PREFIX + WireVersions.OWN.newest());
     }
 
     @Override
@@ -284,7 +285,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Quarantined.class, this::onQuarantined)
                 .onMessage(Stopped.class, this::onStopped)
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
-                .onMessage(Synchronise.class, m -> synchronise())
+                .onMessage(Synchronise.class, m -> probeUnsynchronisedPeers())
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(GetView.class, this::onGetView)
@@ -312,25 +313,25 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> onTick() {
         MembershipCore core = wiring.core();
-        if (earlyTicks > 0 && (core.isMember() || --earlyTicks == 0)) {
-            earlyTicks = 0;
-            timers.startTimerWithFixedDelay(new Tick(), TICK);
+        if (earlyTicksLeft > 0 && (core.isMember() || --earlyTicksLeft == 0)) {
+            earlyTicksLeft = 0;
+            timers.startTimerWithFixedDelay(new Tick(), TICK_INTERVAL);
         }
         long nowNanos = now();
-        core.elapsed(nowNanos, backlog.check(nowNanos) || wiring.starved().getAsBoolean());
-        Optional<ClusterPicture> reachability =
+        core.advanceTime(nowNanos, backlog.probe(nowNanos) || wiring.starved().getAsBoolean());
+        Optional<ReachabilitySnapshot> reachability =
                 members.reachability(cluster.selfMember().address());
         if (reachability.isPresent()) {
             run(core.someUnreachable(nowNanos, reachability.get()));
         } else {
             core.allReachable();
         }
-        synchronise();
+        probeUnsynchronisedPeers();
         return run(core.tick(nowNanos));
     }
 
-    private Behavior<Command> synchronise() {
-        List<String> behind = wiring.coreNodes().toProbe();
+    private Behavior<Command> probeUnsynchronisedPeers() {
+        List<String> behind = wiring.coreNodes().membersToProbe();
         if (!behind.isEmpty()) {
             effects.probe(new MembershipEffect.Probe(behind));
         }
@@ -343,7 +344,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onStopped(Stopped event) {
-        leaves.peerStopped();
+        leaveAccelerator.peerStopped();
         stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
         return this;
     }
@@ -361,9 +362,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         if (core.isPresent() && !Baseline.needsTest(version)) {
             onVersionChecked(address, false);
         }
-        if (core.isEmpty() || screen.hasPassed(now(), address)) {
+        if (core.isEmpty() || releaseChecks.passedRecentTest(now(), address)) {
             handler.accept(false);
-        } else if (screen.hold(address, handler)) {
+        } else if (releaseChecks.hold(address, handler)) {
             getContext()
                     .pipeToSelf(
                             wiring.predatesBaseline().apply(address, core.get().linkAddress()),
@@ -373,17 +374,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onVersionChecked(String address, boolean outdated) {
-        screen.tested(now(), address, outdated).forEach(handler -> handler.accept(outdated));
+        releaseChecks.completeTest(now(), address, outdated).forEach(handler -> handler.accept(outdated));
         return this;
     }
 
     private static WireVersions versionsOf(Optional<Greeting> greeting) {
-        return greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
+        return greeting.map(Greeting::versions).orElse(WireVersions.UNANNOUNCED);
     }
 
     private void onProbe(Hailed probed, boolean outdated) {
         Greeting own = outdated
-                ? greeting(Baseline.FOR_OLDER_NODES, noCluster())
+                ? greeting(Baseline.VERSIONS_FOR_OLDER_NODES, noCluster())
                 : greeting(WireVersions.OWN, wiring.core().size());
         probed.replyTo()
                 .tell(new HailAnswered(
@@ -393,10 +394,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> onProbeResponse(HailAnswered answer) {
         String address = answer.address();
-        boolean hadPassed = screen.hasPassed(now(), address);
+        boolean hadPassed = releaseChecks.passedRecentTest(now(), address);
         return afterVersionCheck(address, answer.greeting(), outdated -> {
             onGreeting(address, answer.greeting(), outdated, true);
-            if (!hadPassed && screen.hasPassed(now(), address) && isStranger(address)) {
+            if (!hadPassed && releaseChecks.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
                 // Probe again, because the probe before the version check did not state this node's cluster.
                 effects.probe(new MembershipEffect.Probe(List.of(address)));
             }
@@ -404,7 +405,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     /** Whether this node is in a cluster that has no member at this address. */
-    private boolean isStranger(String address) {
+    private boolean isOutsideOwnCluster(String address) {
         MembershipCore core = wiring.core();
         return core.isMember()
                 && core.peers().stream().noneMatch(peer -> peer.address().equals(address));
@@ -414,17 +415,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         stoppedPeers.responded(address);
         String peer = "the node at " + address;
         Optional<String> obstacle = outdated
-                ? Optional.of(Baseline.refusal(peer))
-                : WireVersions.OWN.obstacle("this node at " + address(), versionsOf(greeting), peer);
+                ? Optional.of(Baseline.refusalMessage(peer))
+                : WireVersions.OWN.incompatibility("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
         if (obstacle.isPresent()) {
             run(core.incompatible(address, obstacle.get()));
             return;
         }
         greeting.flatMap(Greeting::core)
-                .ifPresent(coreGreeting -> wiring.coreNodes().greeted(address, coreGreeting));
+                .ifPresent(coreGreeting -> wiring.coreNodes().greetingReceived(address, coreGreeting));
         ClusterSize other = greeting.orElseThrow().cluster();
-        run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
+        run(isResponse ? core.probeAnswered(now(), address, other) : core.probedBy(now(), address, other));
     }
 
     private Greeting greeting(WireVersions versions, ClusterSize size) {
@@ -465,7 +466,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         request.answer()
                 .complete(new MembershipView(
                         core.isMember(),
-                        core.waitsFor(now()),
+                        core.describeWait(now()),
                         core.obstacle(),
                         core.peers(),
                         List.copyOf(core.othersGroups())));
@@ -479,10 +480,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 // The core must see whether the member left or was downed.
                 flushChanges();
             }
-            wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
+            wiring.coreNodes()
+                    .memberRemoved(ClusterMembers.hostPort(removed.member().address()));
         }
         members.onEvent(event);
-        leaves.onEvent(event);
+        leaveAccelerator.onEvent(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
             markChanged(about.member());
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
@@ -500,7 +502,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> onRemoved() {
         flushChanges();
-        return run(wiring.core().removed(now()));
+        return run(wiring.core().selfRemoved(now()));
     }
 
     private Behavior<Command> flushChanges() {
@@ -516,15 +518,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 peers.add(peerOf(member, members.isReachable(member), self));
             }
         }
-        wiring.coreNodes().changed(self.isPresent(), peers);
-        wiring.coreNodes().takeAdvice(peers.size() + 1).ifPresent(getContext().getLog()::warn);
-        return run(wiring.core().changed(now(), self.isPresent(), peers));
+        wiring.coreNodes().clusterChanged(self.isPresent(), peers);
+        wiring.coreNodes()
+                .takeSizeAdvice(peers.size() + 1)
+                .ifPresent(getContext().getLog()::warn);
+        return run(wiring.core().clusterChanged(now(), self.isPresent(), peers));
     }
 
     /** @param self this node, if it is active */
     private static ClusterPeer peerOf(Member member, boolean reachable, Optional<Member> self) {
         return new ClusterPeer(
-                role(member, NAME_ROLE).orElse("?"),
+                role(member, NAME_ROLE_PREFIX).orElse("?"),
                 ClusterMembers.hostPort(member.address()),
                 member.status().toString(),
                 isActive(member),
@@ -533,7 +537,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
                 member.appVersion().version(),
                 Baseline.isOlderMember(
-                        role(member, PROTOCOL_ROLE)
+                        role(member, PROTOCOL_ROLE_PREFIX)
                                 .filter(number -> number.matches("[0-9]{1,9}"))
                                 .map(Integer::valueOf)
                                 .orElse(0),
@@ -569,7 +573,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void found(MembershipEffect.Found effect) {
+        public void foundCluster(MembershipEffect.FoundCluster effect) {
             cluster.manager().tell(new Join(cluster.selfMember().address()));
         }
 
@@ -585,7 +589,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void forNode(MembershipEffect.ForNode effect) {
+        public void nodeEffect(MembershipEffect.NodeEffect effect) {
             wiring.host().accept(effect);
         }
 
@@ -593,10 +597,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         public void probe(MembershipEffect.Probe effect) {
             ClusterSize size = wiring.core().size();
             for (String address : effect.addresses()) {
-                if (!screen.hasFailed(now(), address)) {
+                if (!releaseChecks.failedRecentTest(now(), address)) {
                     // State the cluster's size only after the version check, because an outdated node would leave its
                     // cluster for a larger one.
-                    Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : noCluster());
+                    Greeting own = greeting(
+                            WireVersions.OWN, releaseChecks.passedRecentTest(now(), address) ? size : noCluster());
                     send(
                             List.of(address),
                             new Hailed(getContext().getSelf(), address(), noCluster(), Optional.of(own)));
@@ -628,7 +633,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         @Override
         public void checkPorts(MembershipEffect.CheckPorts effect) {
             for (String address : effect.addresses()) {
-                runBlocking(() -> new PortChecked(address, ControlPort.state(address)));
+                runBlocking(() -> new PortChecked(address, ControlPort.checkPort(address)));
             }
         }
 
@@ -638,9 +643,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             for (String address : effect.addresses()) {
                 runBlocking(() -> new Diagnosed(
                         address,
-                        ControlPort.obstacle(address, transport.equals("tls-tcp"))
-                                .or(() ->
-                                        wiring.tls().flatMap(handshake -> ControlPort.distrust(address, handshake)))));
+                        ControlPort.tlsMismatch(address, transport.equals("tls-tcp"))
+                                .or(() -> wiring.tls()
+                                        .flatMap(handshake -> ControlPort.certificateRejection(address, handshake)))));
             }
         }
 

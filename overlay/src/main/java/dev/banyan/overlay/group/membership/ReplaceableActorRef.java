@@ -16,16 +16,16 @@ public final class ReplaceableActorRef<T> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplaceableActorRef.class);
 
     private final String name;
-    private final int waitingMax;
-    private final Deque<T> waiting = new ArrayDeque<>();
+    private final int bufferedMax;
+    private final Deque<T> buffered = new ArrayDeque<>();
     private @Nullable ActorRef<T> actor;
     private long dropped;
     private boolean closed;
 
     /** Creates a reference without an actor. Messages that overflow the buffer are dropped, and the loss is logged with {@code name}. */
-    public ReplaceableActorRef(String name, int waitingMax) {
+    public ReplaceableActorRef(String name, int bufferedMax) {
         this.name = name;
-        this.waitingMax = waitingMax;
+        this.bufferedMax = bufferedMax;
     }
 
     /** Sends a message to the actor, or buffers it for the next one. */
@@ -33,8 +33,8 @@ public final class ReplaceableActorRef<T> {
         ActorRef<T> to = actor;
         if (to != null) {
             to.tell(message);
-        } else if (!closed && waiting.size() < waitingMax) {
-            waiting.add(message);
+        } else if (!closed && buffered.size() < bufferedMax) {
+            buffered.add(message);
         } else if (!closed) {
             dropped++;
         }
@@ -45,8 +45,8 @@ public final class ReplaceableActorRef<T> {
         if (closed) {
             return;
         }
-        waiting.forEach(next::tell);
-        waiting.clear();
+        buffered.forEach(next::tell);
+        buffered.clear();
         actor = next;
         if (dropped > 0) {
             LOG.error(
@@ -58,7 +58,7 @@ public final class ReplaceableActorRef<T> {
     }
 
     /** Returns the previous actor, whose mailbox has all earlier messages. */
-    public synchronized ActorRef<T> hold() {
+    public synchronized ActorRef<T> startBuffering() {
         ActorRef<T> former = Objects.requireNonNull(actor, name + " has no current actor");
         actor = null;
         return former;
@@ -68,6 +68,6 @@ public final class ReplaceableActorRef<T> {
     public synchronized void close() {
         closed = true;
         actor = null;
-        waiting.clear();
+        buffered.clear();
     }
 }

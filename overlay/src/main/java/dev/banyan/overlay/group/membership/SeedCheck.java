@@ -56,16 +56,16 @@ public final class SeedCheck {
      * @param detail for the operator; may be empty
      * @param clockAhead how far that node's clock is ahead of this one, if it states its time; negative if it is behind
      */
-    public record Seen(String address, Outcome outcome, String detail, Optional<Duration> clockAhead) {
-        private static Seen of(String address, Outcome outcome, String detail) {
-            return new Seen(address, outcome, detail, Optional.empty());
+    public record Diagnosis(String address, Outcome outcome, String detail, Optional<Duration> clockAhead) {
+        private static Diagnosis of(String address, Outcome outcome, String detail) {
+            return new Diagnosis(address, outcome, detail, Optional.empty());
         }
     }
 
     private final ControlSystem system;
     private final String self;
     private final InstantSource clock;
-    private final Map<String, Seen> answers = new ConcurrentHashMap<>();
+    private final Map<String, Diagnosis> answers = new ConcurrentHashMap<>();
 
     private SeedCheck(ControlSystem system, String self, InstantSource clock) {
         this.system = system;
@@ -81,7 +81,7 @@ public final class SeedCheck {
      * @param tls performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
      *     TLS
      */
-    public static List<Seen> look(
+    public static List<Diagnosis> diagnose(
             ControlSystem system,
             String self,
             List<String> addresses,
@@ -92,7 +92,7 @@ public final class SeedCheck {
         ActorRef<Membership.Command> replyTo = system.spawn(
                 Behaviors.receive(Membership.Command.class)
                         .onMessage(Membership.HailAnswered.class, answer -> {
-                            check.answered(answer);
+                            check.recordResponse(answer);
                             return Behaviors.same();
                         })
                         .onAnyMessage(other -> Behaviors.same())
@@ -100,8 +100,8 @@ public final class SeedCheck {
                 "seed-check");
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, checked.size()));
         try {
-            List<CompletableFuture<Seen>> all = checked.stream()
-                    .map(address -> CompletableFuture.supplyAsync(() -> check.look(address, replyTo, tls), threads))
+            List<CompletableFuture<Diagnosis>> all = checked.stream()
+                    .map(address -> CompletableFuture.supplyAsync(() -> check.diagnose(address, replyTo, tls), threads))
                     .toList();
             return all.stream().map(CompletableFuture::join).toList();
         } finally {
@@ -109,29 +109,29 @@ public final class SeedCheck {
         }
     }
 
-    private void answered(Membership.HailAnswered answer) {
+    private void recordResponse(Membership.HailAnswered answer) {
         WireVersions versions =
-                answer.greeting().map(Membership.Greeting::versions).orElse(WireVersions.UNTOLD);
+                answer.greeting().map(Membership.Greeting::versions).orElse(WireVersions.UNANNOUNCED);
         Optional<String> obstacle =
-                WireVersions.OWN.obstacle("this node at " + self, versions, "the node at " + answer.address());
+                WireVersions.OWN.incompatibility("this node at " + self, versions, "the node at " + answer.address());
         answers.put(
                 answer.address(),
-                new Seen(
+                new Diagnosis(
                         answer.address(),
                         obstacle.isPresent() ? Outcome.UNFIT : Outcome.ANSWERS,
                         obstacle.orElse(""),
-                        answer.clockMillis().map(there -> Duration.ofMillis(there - clock.millis()))));
+                        answer.clockMillis().map(remote -> Duration.ofMillis(remote - clock.millis()))));
     }
 
-    private Seen look(
+    private Diagnosis diagnose(
             String address, ActorRef<Membership.Command> replyTo, Optional<Function<Socket, Optional<String>>> tls) {
-        Optional<Seen> failure = connectionFailure(address);
+        Optional<Diagnosis> failure = connectionFailure(address);
         if (failure.isPresent()) {
             return failure.get();
         }
-        Optional<String> obstacle = ControlPort.obstacle(address, tls.isPresent());
+        Optional<String> obstacle = ControlPort.tlsMismatch(address, tls.isPresent());
         if (obstacle.isPresent()) {
-            return Seen.of(address, Outcome.UNFIT, obstacle.get());
+            return Diagnosis.of(address, Outcome.UNFIT, obstacle.get());
         }
         ClusterSize noCluster = new ClusterSize(0, self);
         Membership.Hailed probe = new Membership.Hailed(
@@ -139,31 +139,31 @@ public final class SeedCheck {
                 self,
                 noCluster,
                 Optional.of(new Membership.Greeting(WireVersions.OWN, noCluster, Optional.empty())));
-        ActorRef<Membership.Command> there =
+        ActorRef<Membership.Command> remote =
                 system.resolve("pekko://" + system.system().name() + "@" + address + "/user/" + Membership.ACTOR_NAME);
         long attempts = TIMEOUT.dividedBy(PROBE_INTERVAL);
         for (int attempt = 0; attempt < attempts && !answers.containsKey(address); attempt++) {
-            there.tell(probe);
+            remote.tell(probe);
             Optional<String> distrust = attempt == CERTIFICATE_CHECK_ATTEMPT
-                    ? tls.flatMap(handshake -> ControlPort.distrust(address, handshake))
+                    ? tls.flatMap(handshake -> ControlPort.certificateRejection(address, handshake))
                     : Optional.empty();
-            distrust.ifPresent(why -> answers.putIfAbsent(address, Seen.of(address, Outcome.DISTRUSTED, why)));
+            distrust.ifPresent(why -> answers.putIfAbsent(address, Diagnosis.of(address, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
         }
-        return answers.getOrDefault(address, Seen.of(address, Outcome.MUTE, ""));
+        return answers.getOrDefault(address, Diagnosis.of(address, Outcome.MUTE, ""));
     }
 
-    private static Optional<Seen> connectionFailure(String address) {
+    private static Optional<Diagnosis> connectionFailure(String address) {
         try {
             InetAddress.getByName(address.substring(0, address.lastIndexOf(':')));
         } catch (UnknownHostException e) {
-            return Optional.of(Seen.of(address, Outcome.UNKNOWN_HOST, ""));
+            return Optional.of(Diagnosis.of(address, Outcome.UNKNOWN_HOST, ""));
         }
-        return connect(address).map(outcome -> Seen.of(address, outcome, ""));
+        return tryConnect(address).map(outcome -> Diagnosis.of(address, outcome, ""));
     }
 
     /** Opens a TCP connection. Returns empty on success, and otherwise {@link Outcome#NOBODY} or {@link Outcome#DROPPED}. */
-    public static Optional<Outcome> connect(String address) {
+    public static Optional<Outcome> tryConnect(String address) {
         try {
             ControlPort.connect(address).close();
             return Optional.empty();

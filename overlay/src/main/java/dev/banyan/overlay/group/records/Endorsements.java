@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * the records whose certificates have expired, and then announces the current time as its cutoff. Any other record of those certificates is rejected.
  */
 public final class Endorsements {
-    private static final String PREFIX = "endorsed/";
+    private static final String KEY_PREFIX = "endorsed/";
     private static final String FORMAT = "banyan endorsement 1";
 
     private static final String CUTOFF_KEY = "expiry-cutoff";
@@ -45,20 +45,20 @@ public final class Endorsements {
     private Endorsements() {}
 
     /** Returns the records that these CAs have signed, certified or endorsed. Blocks. */
-    public static List<DurableRecord> verified(List<DurableRecord> records, List<X509Certificate> authorities) {
+    public static List<DurableRecord> filterVerified(List<DurableRecord> records, List<X509Certificate> authorities) {
         PeerTrust trust = new PeerTrust(authorities);
         List<DurableRecord> signed = records.stream()
                 .filter(record -> RecordSignatures.isValid(record, trust))
                 .toList();
         Set<String> endorsed = signed.stream()
-                .filter(record -> subjectOf(record).isPresent())
+                .filter(record -> endorsedNodeOf(record).isPresent())
                 .flatMap(record -> entries(record).stream())
                 .collect(Collectors.toSet());
         return Stream.concat(
                         signed.stream(),
                         records.stream()
                                 .filter(record -> proofOfNode(record)
-                                        .filter(proof -> endorsed.contains(entry(record, proof)))
+                                        .filter(proof -> endorsed.contains(entryHash(record, proof)))
                                         .isPresent()))
                 .distinct()
                 .toList();
@@ -69,8 +69,8 @@ public final class Endorsements {
      *
      * @param known verified records
      */
-    public static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority) {
-        return missing(known, authority, Instant.EPOCH);
+    public static List<DurableRecord> signMissing(Collection<DurableRecord> known, Signer authority) {
+        return signMissing(known, authority, Instant.EPOCH);
     }
 
     /**
@@ -78,10 +78,10 @@ public final class Endorsements {
      *
      * @param known verified records; new nodes will reject any other record of an expired certificate
      */
-    public static List<DurableRecord> withCutoff(Collection<DurableRecord> known, Signer authority, Instant now) {
-        List<DurableRecord> signed = new ArrayList<>(missing(known, authority, now));
+    public static List<DurableRecord> signCutoff(Collection<DurableRecord> known, Signer authority, Instant now) {
+        List<DurableRecord> signed = new ArrayList<>(signMissing(known, authority, now));
         byte[] body = new FieldWriter().text(CUTOFF_FORMAT).toBytes();
-        signed.add(RecordSignatures.byAuthority(authority, CUTOFF_KEY, now.toEpochMilli(), body));
+        signed.add(RecordSignatures.signAsAuthority(authority, CUTOFF_KEY, now.toEpochMilli(), body));
         return signed;
     }
 
@@ -91,16 +91,17 @@ public final class Endorsements {
     }
 
     /** Whether a node's record needs an endorsement, because its certificate expired before {@code now} and before the cutoff of a trusted CA. */
-    static boolean isCutOff(DurableRecord record, RecordTable table, PeerTrust trust, Instant now) {
+    static boolean expiredBeforeCutoff(DurableRecord record, RecordTable table, PeerTrust trust, Instant now) {
         Instant expiry = proofOfNode(record).map(Proof::expiry).orElse(Instant.MAX);
-        Predicate<String> cutsOff = author -> author.startsWith(RecordId.AUTHORITY)
+        Predicate<String> cutsOff = author -> author.startsWith(RecordId.CA_PREFIX)
                 && table.get(new RecordId(author, CUTOFF_KEY))
                         .filter(cutoff -> expiry.isBefore(cutoffIn(cutoff)) && RecordSignatures.isValid(cutoff, trust))
                         .isPresent();
         return expiry.isBefore(now) && table.winner(CUTOFF_KEY, cutsOff).isPresent();
     }
 
-    private static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority, Instant nextCutoff) {
+    private static List<DurableRecord> signMissing(
+            Collection<DurableRecord> known, Signer authority, Instant nextCutoff) {
         String self = RecordSignatures.authorOf(authority.certificate());
         Map<String, DurableRecord> own = new HashMap<>();
         known.stream()
@@ -111,14 +112,14 @@ public final class Endorsements {
             if (!own.containsKey(record.id().key())) {
                 RecordSignatures.revocationIn(record)
                         .ifPresent(revocation -> missing.computeIfAbsent(
-                                record.id().key(), key -> RecordSignatures.of(revocation, authority)));
+                                record.id().key(), key -> RecordSignatures.signRevocation(revocation, authority)));
             }
         }
         Instant cutoff = Optional.ofNullable(own.get(CUTOFF_KEY))
                 .map(Endorsements::cutoffIn)
                 .filter(nextCutoff::isBefore)
                 .orElse(nextCutoff);
-        entriesByKey(known, authority.certificate(), cutoff).forEach((key, needed) -> {
+        requiredEntriesByKey(known, authority.certificate(), cutoff).forEach((key, needed) -> {
             Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
             List<String> listed = last.map(Endorsements::entries).orElse(List.of());
             if (!listed.containsAll(needed)) {
@@ -131,7 +132,7 @@ public final class Endorsements {
                         last.map(record -> record.stamp().sequence() + 1).orElse(1L);
                 missing.put(
                         key,
-                        RecordSignatures.byAuthority(
+                        RecordSignatures.signAsAuthority(
                                 authority,
                                 key,
                                 sequence,
@@ -142,7 +143,7 @@ public final class Endorsements {
     }
 
     /** The required entries, by endorsement key. A node's record needs one if its certificate is from another CA or expires before the cutoff. */
-    private static Map<String, List<String>> entriesByKey(
+    private static Map<String, List<String>> requiredEntriesByKey(
             Collection<DurableRecord> known, X509Certificate authority, Instant cutoff) {
         Map<List<X509Certificate>, Boolean> anchored = new HashMap<>();
         Map<String, List<String>> entries = new TreeMap<>();
@@ -152,47 +153,47 @@ public final class Endorsements {
                             || !anchored.computeIfAbsent(
                                     proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
                     .ifPresent(proof -> entries.computeIfAbsent(
-                                    PREFIX + record.id().author(), key -> new ArrayList<>())
-                            .add(entry(record, proof)));
+                                    KEY_PREFIX + record.id().author(), key -> new ArrayList<>())
+                            .add(entryHash(record, proof)));
         }
         return entries;
     }
 
     /** The node whose records an endorsement covers; empty if the record is not an endorsement. */
-    static Optional<String> subjectOf(DurableRecord record) {
+    static Optional<String> endorsedNodeOf(DurableRecord record) {
         return Optional.of(record.id())
-                .filter(id -> id.isOfAuthority() && id.key().startsWith(PREFIX))
-                .map(id -> id.key().substring(PREFIX.length()));
+                .filter(id -> id.isAuthoredByCa() && id.key().startsWith(KEY_PREFIX))
+                .map(id -> id.key().substring(KEY_PREFIX.length()));
     }
 
     /** Whether a CA that is trusted now has endorsed a node's record, and the record is not void. */
-    static boolean covers(DurableRecord record, RecordTable table, PeerTrust trust) {
+    static boolean isEndorsed(DurableRecord record, RecordTable table, PeerTrust trust) {
         Proof proof = proofOfNode(record).orElse(null);
         if (proof == null) {
             return false;
         }
-        String key = PREFIX + record.id().author();
-        String entry = entry(record, proof);
-        Predicate<String> endorses = author -> author.startsWith(RecordId.AUTHORITY)
+        String key = KEY_PREFIX + record.id().author();
+        String entry = entryHash(record, proof);
+        Predicate<String> endorses = author -> author.startsWith(RecordId.CA_PREFIX)
                 && table.get(new RecordId(author, key))
                         .filter(endorsement ->
                                 entries(endorsement).contains(entry) && RecordSignatures.isValid(endorsement, trust))
                         .isPresent();
         return table.winner(key, endorses).isPresent()
-                && proof.signs(record.statement())
+                && proof.isSignatureOf(record.signedBytes())
                 && !RecordSignatures.isVoid(record, trust);
     }
 
     private static Optional<Proof> proofOfNode(DurableRecord record) {
         try {
-            return record.id().isOfAuthority() ? Optional.empty() : Optional.of(Proof.decode(record.proof()));
+            return record.id().isAuthoredByCa() ? Optional.empty() : Optional.of(Proof.decode(record.proof()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
     /** The hash by which an endorsement lists a record. It covers the signer's certificate, which decides whether a revocation voids the record. */
-    private static String entry(DurableRecord record, Proof proof) {
+    private static String entryHash(DurableRecord record, Proof proof) {
         return Sha256.hex(new FieldWriter()
                 .text(record.stamp().digest())
                 .bytes(Certificates.encode(proof.signer()))

@@ -66,16 +66,17 @@ public final class RecordCodec {
         if (lines.size() < 3 || !lines.get(0).equals(FILE_FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FILE_FORMAT + "', or is truncated");
         }
-        DurableRecord record = stored(Base64.getDecoder().decode(String.join("", lines.subList(2, lines.size()))));
+        DurableRecord record =
+                decodeChecksummed(Base64.getDecoder().decode(String.join("", lines.subList(2, lines.size()))));
         if (!record.stamp().digest().equals(lines.get(1))) {
             throw new IllegalArgumentException("its content does not match its digest");
         }
         return record;
     }
 
-    private static DurableRecord stored(byte[] bytes) {
+    private static DurableRecord decodeChecksummed(byte[] bytes) {
         try {
-            FieldReader in = new FieldReader(Checksum.verify(bytes));
+            FieldReader in = new FieldReader(Checksum.verifyAndStrip(bytes));
             DurableRecord record = record(in);
             // Leftover bytes mean that the checksum was not recognised. A lost Base64 digit causes that, and garbles
             // the proof too.

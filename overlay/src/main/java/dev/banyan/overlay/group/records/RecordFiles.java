@@ -57,7 +57,7 @@ public record RecordFiles(Path directory) {
     }
 
     /** Returns the files that {@link #load} skips. The files of the {@code loaded} records are not read again. */
-    Set<Path> damaged(List<DurableRecord> loaded) {
+    Set<Path> findDamaged(List<DurableRecord> loaded) {
         Set<Path> intact = loaded.stream().map(record -> file(record.id())).collect(Collectors.toSet());
         return Stream.ofNullable(directory.toFile().list())
                 .flatMap(Stream::of)
@@ -104,7 +104,7 @@ public record RecordFiles(Path directory) {
 
     /** Writes a record durably, and returns its file. */
     public Path write(DurableRecord record) throws IOException {
-        SecretFiles.write(SecretFiles.Content.open(file(record.id()), RecordCodec.toText(record)));
+        SecretFiles.write(SecretFiles.Content.worldReadable(file(record.id()), RecordCodec.toText(record)));
         return file(record.id());
     }
 

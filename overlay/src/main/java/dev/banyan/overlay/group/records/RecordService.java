@@ -68,7 +68,7 @@ public final class RecordService implements SideChannel {
         void savedAfterFailure();
 
         /** A peer, whose name its link has verified, has stored and applied the records that match. */
-        void held(String peer, Predicate<RecordStamp> which);
+        void peerHolds(String peer, Predicate<RecordStamp> isHeld);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordService.class);
@@ -76,14 +76,14 @@ public final class RecordService implements SideChannel {
     /** The limit on unprocessed messages of one link. An honest peer has at most one offer's deliveries and a few other messages in flight. */
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
-    private static final Duration IDLE = Duration.ofSeconds(2);
+    private static final Duration THREAD_IDLE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
-    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long a node waits for peers to replace its damaged records. Bounded, because no peer may have a copy. */
-    private static final Duration RESTORE_TIME = Duration.ofMinutes(2);
+    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(2);
 
-    private record Port(int number, Link link, AtomicInteger backlog) {}
+    private record LinkState(int number, Link link, AtomicInteger backlog) {}
 
     private final String self;
     private final Optional<NodeTls> tls;
@@ -91,16 +91,16 @@ public final class RecordService implements SideChannel {
     private final LinkService links;
     private final ThreadPoolExecutor thread;
     private final AtomicInteger lastNumber = new AtomicInteger();
-    private final Map<Link, Port> byLink = new ConcurrentHashMap<>();
+    private final Map<Link, LinkState> byLink = new ConcurrentHashMap<>();
 
-    private final CompletableFuture<Boolean> restored = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> damageRepaired = new CompletableFuture<>();
     private final CompletableFuture<Boolean> received = new CompletableFuture<>();
 
     // Confined to the thread.
     private final Set<Path> damaged = new HashSet<>();
     private final RecordCore core;
     private final Map<Integer, Link> byNumber = new HashMap<>();
-    private final Queue<String> toReview = new ArrayDeque<>();
+    private final Queue<String> authorsToReview = new ArrayDeque<>();
     private final Optional<RecordWriter> writer;
     private boolean tickScheduled;
     private boolean retryScheduled;
@@ -121,21 +121,21 @@ public final class RecordService implements SideChannel {
         this.files = files;
         this.writer = files.map(RecordWriter::new);
         this.links = links;
-        this.core = new RecordCore(stored, this::isAccepted, new Effects());
+        this.core = new RecordCore(stored, this::isAcceptable, new Effects());
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
-                IDLE.toMillis(),
+                THREAD_IDLE_TIMEOUT.toMillis(),
                 TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
                 LibraryThreads.factory("banyan-" + self + "-records", true),
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.allowCoreThreadTimeOut(true);
-        files.ifPresent(disk -> damaged.addAll(disk.damaged(stored)));
+        files.ifPresent(disk -> damaged.addAll(disk.findDamaged(stored)));
         if (damaged.isEmpty()) {
-            restored.complete(true);
+            damageRepaired.complete(true);
         } else {
-            CompletableFuture.delayedExecutor(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS, thread)
+            CompletableFuture.delayedExecutor(RESTORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, thread)
                     .execute(this::abandonDamaged);
         }
     }
@@ -144,15 +144,15 @@ public final class RecordService implements SideChannel {
     private void abandonDamaged() {
         damaged.forEach(RecordFiles::setAside);
         damaged.clear();
-        restored.complete(false);
+        damageRepaired.complete(false);
     }
 
     /**
      * Completes with true when the records that were damaged at startup have been replaced, or with false after two minutes. Until
      * then, the remaining records may be out of date.
      */
-    public CompletionStage<Boolean> restored() {
-        return restored;
+    public CompletionStage<Boolean> damageRepaired() {
+        return damageRepaired;
     }
 
     /** Reads the stored records and applies the revocations among them. Call it before any port opens. Blocks. */
@@ -186,38 +186,40 @@ public final class RecordService implements SideChannel {
     /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement. Takes about a millisecond. */
     public boolean isValid(DurableRecord record) {
         return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
-                .orElse(!record.id().isOfAuthority());
+                .orElse(!record.id().isAuthoredByCa());
     }
 
-    private boolean isAccepted(DurableRecord record) {
+    private boolean isAcceptable(DurableRecord record) {
         return tls.map(NodeTls::trust)
-                .map(trust -> (isValid(record) && !Endorsements.isCutOff(record, core.table(), trust, Instant.now()))
-                        || Endorsements.covers(record, core.table(), trust))
+                .map(trust -> (isValid(record)
+                                && !Endorsements.expiredBeforeCutoff(record, core.table(), trust, Instant.now()))
+                        || Endorsements.isEndorsed(record, core.table(), trust))
                 .orElseGet(() -> isValid(record));
     }
 
     /** The trusted CAs have changed, so records that were rejected may be valid now. */
     public void trustChanged() {
-        run(core::forgetRejections);
+        runOnThread(core::forgetRejections);
     }
 
     /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
     public void importFiles() throws IOException {
         if (files.isPresent()) {
             List<DurableRecord> found = files.get().load();
-            run(() ->
-                    found.stream().filter(record -> record.id().isOfAuthority()).forEach(core::write));
+            runOnThread(() -> found.stream()
+                    .filter(record -> record.id().isAuthoredByCa())
+                    .forEach(core::write));
         }
     }
 
     /** Adds a record that was signed elsewhere. Completes with whether it is valid and applied. A failed write is retried in the background. */
     public CompletableFuture<Boolean> submit(DurableRecord record) {
-        return ask(() -> core.write(record));
+        return callOnThread(() -> core.write(record));
     }
 
     /** Completes with whether the last write of a record has failed, and is still being retried. */
     public CompletableFuture<Boolean> isUnsaved(RecordId id) {
-        return ask(() -> writer.isPresent() && writer.get().unsaved().contains(id));
+        return callOnThread(() -> writer.isPresent() && writer.get().unsaved().contains(id));
     }
 
     /**
@@ -227,7 +229,7 @@ public final class RecordService implements SideChannel {
      * @return fails if the record is too large, or this node has exhausted its quota, has been revoked or has an expired certificate
      */
     public CompletableFuture<DurableRecord> write(String key, byte[] body, Predicate<String> authorised) {
-        return ask(() -> {
+        return callOnThread(() -> {
             Instant expiry = tls.map(
                             own -> own.signer().certificate().getNotAfter().toInstant())
                     .orElse(Instant.MAX);
@@ -249,20 +251,20 @@ public final class RecordService implements SideChannel {
 
     /** Runs a query on the service's thread. The table must not escape from it. */
     public <T> CompletableFuture<T> query(Function<RecordTable, T> query) {
-        return ask(() -> query.apply(core.table()));
+        return callOnThread(() -> query.apply(core.table()));
     }
 
-    private <T> CompletableFuture<T> ask(Supplier<T> work) {
+    private <T> CompletableFuture<T> callOnThread(Supplier<T> work) {
         return stopped
                 ? CompletableFuture.failedFuture(new IllegalStateException("node " + self + " has stopped"))
-                : CompletableFuture.supplyAsync(work, this::run);
+                : CompletableFuture.supplyAsync(work, this::runOnThread);
     }
 
     @Override
     public void opened(Link link) {
-        Port port = new Port(lastNumber.incrementAndGet(), link, new AtomicInteger());
+        LinkState port = new LinkState(lastNumber.incrementAndGet(), link, new AtomicInteger());
         byLink.put(link, port);
-        run(() -> {
+        runOnThread(() -> {
             byNumber.put(port.number(), link);
             core.linkOpened(port.number(), RecordVisits.isVisit(link) || (tls.isPresent() && !received.isDone()));
         });
@@ -270,7 +272,7 @@ public final class RecordService implements SideChannel {
 
     @Override
     public void received(Link link, byte[] payload) {
-        Port port = byLink.get(link);
+        LinkState port = byLink.get(link);
         if (port == null) {
             return;
         }
@@ -278,7 +280,7 @@ public final class RecordService implements SideChannel {
             link.fail(LinkReason.PROTOCOL_ERROR, "more than " + BACKLOG_MAX + " messages about records are pending");
             return;
         }
-        run(() -> {
+        runOnThread(() -> {
             port.backlog().decrementAndGet();
             decode(link, payload).ifPresent(message -> core.received(System.nanoTime(), port.number(), message));
         });
@@ -288,7 +290,7 @@ public final class RecordService implements SideChannel {
         try {
             Optional<RecordMessage> message = RecordCodec.decode(payload);
             if (message.isEmpty()) {
-                link.ignored();
+                link.countIgnoredMessage();
             }
             return message;
         } catch (IllegalArgumentException e) {
@@ -299,9 +301,9 @@ public final class RecordService implements SideChannel {
 
     @Override
     public void closed(Link link) {
-        Port port = byLink.remove(link);
+        LinkState port = byLink.remove(link);
         if (port != null) {
-            run(() -> {
+            runOnThread(() -> {
                 byNumber.remove(port.number());
                 core.linkClosed(port.number());
             });
@@ -309,12 +311,12 @@ public final class RecordService implements SideChannel {
     }
 
     /** Runs an input on the service's thread, whose queue is bounded by the number of links and their backlogs. */
-    private void run(Runnable input) {
+    private void runOnThread(Runnable input) {
         thread.execute(() -> {
             input.run();
-            for (String next = toReview.poll(); next != null; next = toReview.poll()) {
+            for (String next = authorsToReview.poll(); next != null; next = authorsToReview.poll()) {
                 core.forgetRejections();
-                core.review(
+                core.recheckAuthor(
                         next,
                         record -> RecordSignatures.isVoid(
                                 record, tls.orElseThrow().trust()));
@@ -327,7 +329,7 @@ public final class RecordService implements SideChannel {
     private void scheduleRetry(RecordWriter disk) {
         if (!retryScheduled) {
             retryScheduled = true;
-            CompletableFuture.delayedExecutor(WRITE_RETRY.toMillis(), TimeUnit.MILLISECONDS, this::run)
+            CompletableFuture.delayedExecutor(WRITE_RETRY.toMillis(), TimeUnit.MILLISECONDS, this::runOnThread)
                     .execute(() -> {
                         retryScheduled = false;
                         disk.flush();
@@ -342,7 +344,7 @@ public final class RecordService implements SideChannel {
         long wakeNanos = core.nextWakeNanos();
         if (wakeNanos != TreeProtocol.NEVER && !tickScheduled) {
             tickScheduled = true;
-            CompletableFuture.delayedExecutor(wakeNanos - System.nanoTime(), TimeUnit.NANOSECONDS, this::run)
+            CompletableFuture.delayedExecutor(wakeNanos - System.nanoTime(), TimeUnit.NANOSECONDS, this::runOnThread)
                     .execute(() -> {
                         tickScheduled = false;
                         core.tick(System.nanoTime());
@@ -356,7 +358,7 @@ public final class RecordService implements SideChannel {
         thread.execute(() -> writer.ifPresent(RecordWriter::flush));
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {
@@ -388,11 +390,11 @@ public final class RecordService implements SideChannel {
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Apply the revocation before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);
-            Endorsements.subjectOf(record).ifPresent(toReview::add);
+            Endorsements.endorsedNodeOf(record).ifPresent(authorsToReview::add);
             writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
             watcher.accept(record.id(), Optional.of(record));
             if (!damaged.isEmpty() && damaged.remove(files.orElseThrow().file(record.id())) && damaged.isEmpty()) {
-                restored.complete(true);
+                damageRepaired.complete(true);
             }
             Optional.ofNullable(listener).ifPresent(events -> {
                 events.stored(record);
@@ -415,7 +417,7 @@ public final class RecordService implements SideChannel {
         private void apply(Revocation revocation) {
             LOG.info("node {}: the certificates of {} were revoked at {}", self, revocation.name(), revocation.at());
             tls.orElseThrow().trust().revoke(revocation);
-            toReview.add(revocation.name());
+            authorsToReview.add(revocation.name());
         }
 
         @Override
@@ -425,11 +427,11 @@ public final class RecordService implements SideChannel {
         }
 
         @Override
-        public void held(int number, Predicate<RecordStamp> which) {
+        public void peerHolds(int number, Predicate<RecordStamp> isHeld) {
             Link link = byNumber.get(number);
             Listener events = listener;
             if (link != null && events != null) {
-                events.held(link.peer().name(), which);
+                events.peerHolds(link.peer().name(), isHeld);
             }
         }
 

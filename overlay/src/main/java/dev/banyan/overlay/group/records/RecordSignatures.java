@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Signs and verifies records, and converts between revocations and their records. */
 public final class RecordSignatures {
-    private static final String REVOKED = "revoked/";
+    private static final String REVOCATION_KEY_PREFIX = "revoked/";
     private static final int AUTHORITY_ID_CHARS = 32;
 
     /** No honest author reaches this sequence. A revocation voids any record with a higher one, since it might never be superseded. */
@@ -27,7 +27,7 @@ public final class RecordSignatures {
     private RecordSignatures() {}
 
     /** Signs a record with the key of a CA. */
-    public static DurableRecord byAuthority(Signer authority, String key, long sequence, byte[] body) {
+    public static DurableRecord signAsAuthority(Signer authority, String key, long sequence, byte[] body) {
         return sign(authority, new RecordId(authorOf(authority.certificate()), key), sequence, body);
     }
 
@@ -37,25 +37,25 @@ public final class RecordSignatures {
                 id,
                 sequence,
                 body,
-                signer.sign(DurableRecord.statement(id, sequence, body)).encode());
+                signer.sign(DurableRecord.signedBytes(id, sequence, body)).encode());
     }
 
     /** The author of the records that a CA signs. */
     public static String authorOf(X509Certificate authority) {
-        return RecordId.AUTHORITY + Certificates.keyId(authority.getPublicKey()).substring(0, AUTHORITY_ID_CHARS);
+        return RecordId.CA_PREFIX + Certificates.keyId(authority.getPublicKey()).substring(0, AUTHORITY_ID_CHARS);
     }
 
     /** Signs a revocation. Each revocation has its own record key, so none can replace another. */
-    public static DurableRecord of(Revocation revocation, Signer authority) {
+    public static DurableRecord signRevocation(Revocation revocation, Signer authority) {
         byte[] body = revocation.encode();
-        return byAuthority(authority, REVOKED + Sha256.hex(body), 1, body);
+        return signAsAuthority(authority, REVOCATION_KEY_PREFIX + Sha256.hex(body), 1, body);
     }
 
     /** Returns the revocation in a verified record; empty for any other record. */
     public static Optional<Revocation> revocationIn(DurableRecord record) {
         try {
             byte[] body = record.body();
-            return record.id().isOfAuthority() && record.id().key().equals(REVOKED + Sha256.hex(body))
+            return record.id().isAuthoredByCa() && record.id().key().equals(REVOCATION_KEY_PREFIX + Sha256.hex(body))
                     ? Optional.of(Revocation.decode(body))
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
@@ -64,13 +64,13 @@ public final class RecordSignatures {
     }
 
     /** Returns the digests of the records that remain valid when a node is revoked now. */
-    public static List<String> keptOf(String node, Collection<DurableRecord> known) {
+    public static List<String> digestsKeptOnRevocation(String node, Collection<DurableRecord> known) {
         return known.stream()
                 .map(DurableRecord::stamp)
                 .filter(stamp -> stamp.id().author().equals(CertificateNames.normalized(node))
                         && stamp.sequence() <= PLAUSIBLE_SEQUENCE_MAX)
                 .map(RecordStamp::digest)
-                .limit(RecordTable.QUOTA + RecordTable.IMAGE_QUOTA)
+                .limit(RecordTable.NODE_QUOTA + RecordTable.IMAGE_QUOTA)
                 .toList();
     }
 
@@ -79,10 +79,10 @@ public final class RecordSignatures {
         try {
             Proof proof = Proof.decode(record.proof());
             X509Certificate signer = proof.signer();
-            boolean isAuthor = record.id().isOfAuthority()
+            boolean isAuthor = record.id().isAuthoredByCa()
                     ? signer.getBasicConstraints() >= 0 && record.id().author().equals(authorOf(signer))
                     : CertificateNames.of(signer).contains(record.id().author()) && !isVoid(record, trust);
-            return isAuthor && trust.verifies(proof, record.statement());
+            return isAuthor && trust.verifies(proof, record.signedBytes());
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -91,8 +91,8 @@ public final class RecordSignatures {
     /** Whether a node's record was signed with a revoked key, and was not known when the key was revoked. */
     static boolean isVoid(DurableRecord record, PeerTrust trust) {
         try {
-            return !record.id().isOfAuthority()
-                    && trust.covering(Proof.decode(record.proof()).signer()).stream()
+            return !record.id().isAuthoredByCa()
+                    && trust.revocationsCovering(Proof.decode(record.proof()).signer()).stream()
                             .anyMatch(revocation -> !revocation
                                     .keptRecords()
                                     .contains(record.stamp().digest()));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Manages visits: short-lived mail links that exist only so that {@link RecordService} reconciles records over them. Thread-safe. */
 public final class RecordVisits {
     /** The group name in the handshake of a visit; no real group can have this name. */
-    private static final String GROUP = "*records";
+    private static final String VISIT_GROUP = "*records";
 
     private static final int DIALS_MAX = 32;
     private static final int QUEUED_MAX = 100_000;
@@ -65,31 +65,31 @@ public final class RecordVisits {
     }
 
     static boolean isVisit(Link link) {
-        return link.group().equals(GROUP);
+        return link.group().equals(VISIT_GROUP);
     }
 
     /** Whether a peer has dialled a visit. */
     public static boolean isVisit(Hello hello) {
-        return hello.kind() instanceof LinkKind.Mail && hello.group().equals(GROUP);
+        return hello.kind() instanceof LinkKind.Mail && hello.group().equals(VISIT_GROUP);
     }
 
     /** Accepts a visit, unless there are too many. */
     public void offered(OfferedLink offered) {
         String peer = CertificateNames.normalized(offered.hello().from().name());
-        if (!enter(peer)) {
+        if (!tryAdmitVisitor(peer)) {
             offered.refuse(LinkReason.BUSY, "too many nodes are comparing records; retry later", List.of());
         } else {
-            offered.accept(new Port(outcome -> leave(peer)));
+            offered.accept(new VisitListener(outcome -> releaseVisitor(peer)));
         }
     }
 
-    private synchronized boolean enter(String peer) {
+    private synchronized boolean tryAdmitVisitor(String peer) {
         return visitors.size() < ACCEPTED_MAX
                 && Collections.frequency(visitors, peer) < ACCEPTED_PER_PEER_MAX
                 && visitors.add(peer);
     }
 
-    private synchronized void leave(String peer) {
+    private synchronized void releaseVisitor(String peer) {
         visitors.remove(peer);
     }
 
@@ -119,9 +119,9 @@ public final class RecordVisits {
             links.dial(
                     DataAddress.parse(visit.address()),
                     LinkKind.Mail.ANY_NODE,
-                    GROUP,
+                    VISIT_GROUP,
                     new LinkKind.Mail(),
-                    new Port(outcome -> ended(visit, outcome)));
+                    new VisitListener(outcome -> ended(visit, outcome)));
         } catch (IllegalArgumentException | RejectedExecutionException e) {
             // A peer has reported an invalid address, or the node has stopped.
             ended(visit, Outcome.NOBODY);
@@ -137,12 +137,12 @@ public final class RecordVisits {
         Callbacks.POOL.execute(this::dialNext);
     }
 
-    private static final class Port implements LinkListener {
+    private static final class VisitListener implements LinkListener {
         private final Consumer<Outcome> ended;
         private Optional<String> peer = Optional.empty();
         private @Nullable Future<?> timeout;
 
-        Port(Consumer<Outcome> ended) {
+        VisitListener(Consumer<Outcome> ended) {
             this.ended = ended;
         }
 
@@ -156,7 +156,7 @@ public final class RecordVisits {
         @Override
         public void received(Link link, Frame frame) {
             frame.release();
-            link.ignored();
+            link.countIgnoredMessage();
         }
 
         @Override

@@ -22,7 +22,7 @@ final class RecordWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RecordWriter.class);
 
     /** A file in the state directory that reserves disk space for records. */
-    private static final String SPARE = "spare";
+    private static final String SPARE_FILE_NAME = "spare";
 
     private static final int SPARE_BYTES = 4 * DurableRecord.BYTES_MAX;
     private static final long SPARE_FREE_BYTES_MIN = 1 << 20;
@@ -85,7 +85,7 @@ final class RecordWriter {
 
     /** If the write fails, deletes the spare file and retries, so that a full disk cannot make a restarted node forget a record such as a rollback. */
     private void write(DurableRecord record) throws IOException {
-        Path spare = files.directory().resolveSibling(SPARE);
+        Path spare = files.directory().resolveSibling(SPARE_FILE_NAME);
         try {
             files.write(record);
         } catch (IOException e) {

@@ -47,11 +47,11 @@ public record RevocationPaths(
     }
 
     /** The link addresses of the other members, in a stable order that differs between nodes and so spreads their load. */
-    public Stream<String> peers() {
-        return peers(self);
+    public Stream<String> peerAddresses() {
+        return peerAddresses(self);
     }
 
-    private Stream<String> peers(String chooser) {
+    private Stream<String> peerAddresses(String chooser) {
         return members.stream()
                 .filter(member -> member.isDialable() && !member.name().equals(self) && !isMetered.test(member))
                 .sorted(Comparator.comparingLong(member -> rank(chooser, member)))
@@ -69,9 +69,9 @@ public record RevocationPaths(
      *
      * @param seeds the link addresses of the issuer and the seeds
      */
-    public List<String> standby(boolean isDialable, List<String> seeds) {
+    public List<String> standbyAddresses(boolean isDialable, List<String> seeds) {
         if (!isDialable) {
-            List<String> peers = peers().limit(REDUNDANCY).toList();
+            List<String> peers = peerAddresses().limit(REDUNDANCY).toList();
             return peers.size() == REDUNDANCY
                     ? peers
                     : Stream.concat(peers.stream(), seeds.stream().limit(SEEDS_MAX))
@@ -82,7 +82,7 @@ public record RevocationPaths(
             return List.of();
         }
         if (!natSite.isEmpty()) {
-            return standbyOfSite(seeds);
+            return standbyAddressesBehindNat(seeds);
         }
         List<String> sentinels = sentinels()
                 .flatMap(member -> linkAddresses.apply(member).stream())
@@ -94,9 +94,9 @@ public record RevocationPaths(
     }
 
     /** The sentinels of a site share one order of the public members, so that they connect to different ones. */
-    private List<String> standbyOfSite(List<String> seeds) {
+    private List<String> standbyAddressesBehindNat(List<String> seeds) {
         List<String> sentinels = sentinels().map(NodeId::name).toList();
-        List<String> addresses = Stream.concat(peers(sentinels.get(0)), seeds.stream())
+        List<String> addresses = Stream.concat(peerAddresses(sentinels.get(0)), seeds.stream())
                 .distinct()
                 .limit(REDUNDANCY)
                 .toList();

@@ -48,15 +48,15 @@ public final class RevocationSweep {
     private final Set<String> visiting = ConcurrentHashMap.newKeySet();
 
     /** By the name of each visited node: whether it appeared to be running. */
-    private final Map<String, Boolean> responded = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> seemsRunning = new ConcurrentHashMap<>();
 
     public RevocationSweep(RecordStamp stamp) {
         this.stamp = stamp;
     }
 
-    /** Counts the peer as confirmed if the revocation is among the records that it has stored, which {@code which} matches. */
-    public void held(String peer, Predicate<RecordStamp> which) {
-        if (which.test(stamp)) {
+    /** Counts the peer as confirmed if the revocation is among the records that it has stored, which {@code isHeld} matches. */
+    public void onPeerHolds(String peer, Predicate<RecordStamp> isHeld) {
+        if (isHeld.test(stamp)) {
             confirmed.add(peer);
         }
     }
@@ -64,21 +64,21 @@ public final class RevocationSweep {
     /** Visits the nodes that have not confirmed: running nodes first and in every call, the others only once. Does not block. */
     public Progress advance(
             Collection<Target> targets, Function<String, CompletableFuture<RecordVisits.Outcome>> visit) {
-        Map<String, Boolean> visited = Map.copyOf(responded);
-        List<Target> open = targets.stream()
+        Map<String, Boolean> visited = Map.copyOf(seemsRunning);
+        List<Target> remaining = targets.stream()
                 .filter(target -> !confirmed.contains(target.name()))
                 .map(target -> new Target(
                         target.name(), target.address(), target.live() || visited.getOrDefault(target.name(), false)))
                 .sorted(Comparator.comparing((Target target) -> !target.live()).thenComparing(Target::name))
                 .toList();
         boolean attempted = true;
-        for (Target target : open) {
+        for (Target target : remaining) {
             String name = target.name();
             boolean isNew = target.address().isPresent() && !visited.containsKey(name);
             attempted &= !isNew;
             if ((isNew || (target.live() && target.address().isPresent())) && visiting.add(name)) {
                 var unused = visit.apply(target.address().get()).thenAccept(outcome -> {
-                    responded.put(
+                    seemsRunning.put(
                             name,
                             outcome.busy()
                                     || outcome.peer()
@@ -90,8 +90,11 @@ public final class RevocationSweep {
         }
         return new Progress(
                 attempted,
-                targets.size() - open.size(),
-                open.stream().filter(Target::live).map(Target::name).toList(),
-                open.stream().filter(target -> !target.live()).map(Target::name).toList());
+                targets.size() - remaining.size(),
+                remaining.stream().filter(Target::live).map(Target::name).toList(),
+                remaining.stream()
+                        .filter(target -> !target.live())
+                        .map(Target::name)
+                        .toList());
     }
 }

@@ -18,7 +18,7 @@ public final class BuildVersion {
     }
 
     /** Returns the version of the Debian package, in which a tilde sorts a snapshot before its release. */
-    public static String debian() {
+    public static String debianVersion() {
         return VERSION.replace("-SNAPSHOT", "~snapshot");
     }
 

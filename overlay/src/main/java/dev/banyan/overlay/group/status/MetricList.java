@@ -61,9 +61,9 @@ final class MetricList {
         Metric known = all.get(name);
         List<Metric.Value> merged = new ArrayList<>(known == null ? List.of() : known.values());
         values.forEach((labels, value) -> {
-            SortedMap<String, String> together = new TreeMap<>(commonLabels);
-            together.putAll(labels);
-            merged.add(new Metric.Value(together, value.doubleValue()));
+            SortedMap<String, String> allLabels = new TreeMap<>(commonLabels);
+            allLabels.putAll(labels);
+            merged.add(new Metric.Value(allLabels, value.doubleValue()));
         });
         all.put(name, new Metric(name, kind, help, merged));
     }

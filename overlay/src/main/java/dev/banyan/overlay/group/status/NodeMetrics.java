@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * a public interface and never change.
  */
 public final class NodeMetrics {
-    private final MetricList all = new MetricList();
+    private final MetricList list = new MetricList();
 
     private NodeMetrics() {}
 
@@ -21,8 +21,8 @@ public final class NodeMetrics {
         NodeMetrics metrics = new NodeMetrics();
         metrics.addUptime(status.uptimeSeconds());
         metrics.addNode(status);
-        new GroupMetrics(metrics.all).add(status);
-        return metrics.all.all();
+        new GroupMetrics(metrics.list).add(status);
+        return metrics.list.all();
     }
 
     /**
@@ -35,29 +35,29 @@ public final class NodeMetrics {
         metrics.addUptime(uptimeSeconds);
         groups.stream().findFirst().ifPresent(metrics::addNode);
         groups.forEach(status -> {
-            metrics.all.label("group", status.group());
-            new GroupMetrics(metrics.all).add(status);
+            metrics.list.label("group", status.group());
+            new GroupMetrics(metrics.list).add(status);
         });
-        return metrics.all.all();
+        return metrics.list.all();
     }
 
     private void addUptime(double seconds) {
-        all.gauge("banyan_uptime_seconds", "Time since the node started.", seconds);
+        list.gauge("banyan_uptime_seconds", "Time since the node started.", seconds);
     }
 
     private void addNode(NodeStatus status) {
-        all.counter(
+        list.counter(
                 "banyan_pauses",
                 "Process pauses longer than banyan.local-pause (250 ms by default), for example for garbage"
                         + " collection.",
                 status.pauses().count());
-        all.counter(
+        list.counter(
                 "banyan_pause_seconds",
                 "Total duration of process pauses.",
                 status.pauses().seconds());
         add(status.membership());
         add(status.traffic());
-        all.gauge(
+        list.gauge(
                 "banyan_cross_site_limit_bits_per_second",
                 "Limit on file data into and out of the node's site. 0 means no limit.",
                 status.site().limitBitsPerSecond());
@@ -65,7 +65,7 @@ public final class NodeMetrics {
             add(status.certificate());
         }
         if (status.signatures() != null) {
-            all.counters(
+            list.counters(
                     "banyan_signatures_rejected",
                     "Messages that the node rejected because they were forged, altered, replayed, unsigned or from a node that is"
                             + " not permitted, by kind: state, query, response, report, topic or store.",
@@ -77,23 +77,23 @@ public final class NodeMetrics {
     }
 
     private void add(NodeStatus.Certificate certificate) {
-        all.gauge(
+        list.gauge(
                 "banyan_revoked_names",
                 "Node names for which the node knows a revocation.",
                 certificate.revokedNames());
         NodeStatus.Renewal renewal = certificate.renewal();
-        all.gauge(
+        list.gauge(
                 "banyan_certificate_renewal_overdue_seconds",
                 "Time for which the node's certificate has been due for renewal by the issuer. 0 if it is not due, or there is no issuer.",
                 renewal == null ? 0 : renewal.overdueSeconds());
     }
 
     private void add(NodeStatus.Membership membership) {
-        all.gauge(
+        list.gauge(
                 "banyan_cluster_joined",
                 "1 if the node is a member of its cluster or, as an edge node, has been admitted, else 0.",
                 membership.state().equals("MEMBER") ? 1 : 0);
-        all.gauges(
+        list.gauges(
                 "banyan_cluster_members",
                 "Cluster members known to the node, including itself, by Pekko Cluster status (Joining,"
                         + " WeaklyUp, Up, Leaving, Exiting, Down). An edge node reports only itself, as Edge.",
@@ -101,40 +101,40 @@ public final class NodeMetrics {
                 membership.members().stream()
                         .collect(
                                 Collectors.groupingBy(NodeStatus.Member::status, TreeMap::new, Collectors.counting())));
-        all.gauge(
+        list.gauge(
                 "banyan_cluster_members_unreachable",
                 "Cluster members that are unreachable.",
                 membership.members().stream().filter(m -> !m.reachable()).count());
     }
 
     private void add(NodeStatus.Traffic traffic) {
-        all.counters(
+        list.counters(
                 "banyan_link_sent_bytes",
                 "Bytes sent over links, including headers, by kind of link: tree (topics, state and"
                         + " announcements) or bulk (file data).",
                 "kind",
                 Map.of("tree", traffic.treeBytesSent(), "bulk", traffic.bulkBytesSent()));
-        all.counter(
+        list.counter(
                 "banyan_link_received_bytes", "Bytes received over links, including headers.", traffic.bytesReceived());
-        all.counters(
+        list.counters(
                 "banyan_link_ends",
                 "Links that were closed or rejected, by reason, such as CLOSED_BY_PEER, CONNECTION_LOST,"
                         + " SILENT or TLS_FAILED.",
                 "reason",
                 traffic.linkEnds());
-        all.counter(
+        list.counter(
                 "banyan_link_protocol_errors",
                 "Links that the node closed because the peer violated the protocol.",
                 traffic.protocolErrors());
-        all.counter(
+        list.counter(
                 "banyan_link_distrusted",
                 "Connections that failed because a certificate was rejected or only one side uses TLS.",
                 traffic.distrusted());
-        all.counter(
+        list.counter(
                 "banyan_messages_ignored",
                 "Messages that the node ignored because their type belongs to a later version.",
                 traffic.messagesIgnored());
-        all.gauges(
+        list.gauges(
                 "banyan_limit_bits_per_second",
                 "Bandwidth limits for transfers: up (all sending), down (all receiving) and source (sending"
                         + " as a source). 0 means no limit.",
@@ -146,7 +146,7 @@ public final class NodeMetrics {
     }
 
     private void add(NodeStatus.Fetched fetched) {
-        all.counters(
+        list.counters(
                 "banyan_fetched_bytes",
                 "Downloaded bytes served to the node's clients, by where they came from: store (the local"
                         + " cache), group (other members) or origin. Excludes responses that the registry mirror only"
@@ -168,50 +168,50 @@ public final class NodeMetrics {
             size.put(labels, disk.sizeBytes());
             reserve.put(labels, disk.reserveBytes());
         });
-        all.gauges(
+        list.gauges(
                 "banyan_disk_free_bytes",
                 "Usable space on the file system of a directory, by the directory's use: received, state,"
                         + " fetched or spool.",
                 free);
-        all.gauges("banyan_disk_size_bytes", "Size of the file system of a directory.", size);
-        all.gauges(
+        list.gauges("banyan_disk_size_bytes", "Size of the file system of a directory.", size);
+        list.gauges(
                 "banyan_disk_reserve_bytes",
                 "Free space that the node leaves on the file system of a directory.",
                 reserve);
-        all.gauges(
+        list.gauges(
                 "banyan_stored_bytes",
                 "Disk space that the node uses, by kind. It is measured at most once a minute.",
                 "kind",
                 resources.storedBytes());
-        all.gauge(
+        list.gauge(
                 "banyan_disk_tasks",
                 "Disk reads, writes and verifications that are queued or running.",
                 resources.diskTasks());
         if (resources.bufferBytes() >= 0) {
-            all.gauge(
+            list.gauge(
                     "banyan_buffer_memory_bytes",
                     "Direct memory used by network and file buffers.",
                     resources.bufferBytes());
-            all.gauge(
+            list.gauge(
                     "banyan_buffer_memory_limit_bytes",
                     "Maximum direct memory for buffers. Links fail when it is exhausted.",
                     resources.bufferLimitBytes());
         }
-        all.counter(
+        list.counter(
                 "banyan_event_loop_stalls",
                 "Times that an event loop was late by 0.1 s or more.",
                 resources.loopStalls());
-        all.counter(
+        list.counter(
                 "banyan_event_loop_stall_seconds",
                 "Total duration of event loop stalls of 0.1 s or more.",
                 resources.loopStallSeconds());
-        all.gauges(
+        list.gauges(
                 "banyan_certificate_end_timestamp_seconds",
                 "Expiry time, in seconds since the Unix epoch, of the node's certificate (node) and of its"
                         + " CA's (authority).",
                 "of",
                 resources.certificateEnds());
-        all.gauges(
+        list.gauges(
                 "banyan_certificate_start_timestamp_seconds",
                 "Start of validity, in seconds since the Unix epoch, of the node's certificate (node) and of"
                         + " its CA's (authority). The lifetime is the expiry time minus this value.",

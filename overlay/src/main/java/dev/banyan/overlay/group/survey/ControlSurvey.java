@@ -18,21 +18,21 @@ import org.apache.pekko.japi.function.Function;
  */
 public record ControlSurvey(ControlSystem system, String group, Duration timeout) {
     /** The member's position in the tree. */
-    public CompletionStage<TreeSurvey.Member> position(NodeId member) {
+    public CompletionStage<TreeSurvey.Member> askPosition(NodeId member) {
         return this.<SurveyMail.Description>ask(member, SurveyMail.Describe::new)
                 .thenApply(Positions::of);
     }
 
     /** The number of members in the tree, including the root; 0 if the given node is not a root. */
-    public CompletionStage<Integer> memberCount(NodeId root) {
+    public CompletionStage<Integer> askMemberCount(NodeId root) {
         return this.<SurveyMail.Description>ask(root, SurveyMail.Describe::new)
                 .thenApply(description ->
                         description.parent().isEmpty() && description.attached() ? description.members() : 0);
     }
 
     /** The last change of the member's position; empty if it never had one. */
-    public CompletionStage<Optional<OverlayEvent>> lastChange(NodeId member) {
-        return this.<SurveyMail.Explained>ask(member, SurveyMail.Explain::new).thenApply(Explanation::event);
+    public CompletionStage<Optional<OverlayEvent>> askLastChange(NodeId member) {
+        return this.<SurveyMail.Explained>ask(member, SurveyMail.Explain::new).thenApply(PlacementMessages::toEvent);
     }
 
     private <R> CompletionStage<R> ask(NodeId member, Function<ActorRef<R>, SurveyMail> request) {

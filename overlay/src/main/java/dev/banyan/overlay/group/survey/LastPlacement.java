@@ -8,7 +8,7 @@ public final class LastPlacement {
     private Optional<OverlayEvent> placement = Optional.empty();
     private Optional<OverlayEvent> loss = Optional.empty();
 
-    public synchronized void happened(OverlayEvent event) {
+    public synchronized void onEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged changed) {
             // An event without a reason means that the lost parent has recovered, so the earlier reason still holds.
             placement = changed.reason().isPresent() ? Optional.of(event) : placement;

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Builds descriptions of a node's position in the tree, for surveys. */
 public final class Positions {
-    private static final LinkCounters.PeerBytes NONE = new LinkCounters.PeerBytes(0, 0);
+    private static final LinkCounters.PeerBytes NO_TRAFFIC = new LinkCounters.PeerBytes(0, 0);
 
     private Positions() {}
 
@@ -39,7 +39,7 @@ public final class Positions {
 
     private static SurveyMail.Neighbour neighbour(
             NodeId node, boolean child, Attachment tree, Map<String, LinkCounters.PeerBytes> bytes) {
-        LinkCounters.PeerBytes traffic = bytes.getOrDefault(node.name(), NONE);
+        LinkCounters.PeerBytes traffic = bytes.getOrDefault(node.name(), NO_TRAFFIC);
         return new SurveyMail.Neighbour(node, child, tree.rttNanos(node), traffic.bytesSent(), traffic.bytesReceived());
     }
 

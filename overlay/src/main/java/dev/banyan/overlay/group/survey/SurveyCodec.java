@@ -30,7 +30,7 @@ public final class SurveyCodec {
 
     /** Encodes a position without the member's name, which the response carries anyway. */
     public static byte[] encode(TreeSurvey.Member position) {
-        return bytes(out -> {
+        return toBytes(out -> {
             write(out, position.parent());
             out.writeBoolean(position.attached());
             out.writeDouble(position.coordinateErrorP50().orElse(Double.NaN));
@@ -47,9 +47,9 @@ public final class SurveyCodec {
     }
 
     /** Decodes the position of the named member. */
-    public static TreeSurvey.Member position(String member, byte[] bytes) throws IOException {
+    public static TreeSurvey.Member decodePosition(String member, byte[] bytes) throws IOException {
         DataInput in = input(bytes);
-        Optional<String> parent = optionalText(in);
+        Optional<String> parent = readOptionalText(in);
         boolean attached = in.readBoolean();
         double error = in.readDouble();
         int fanOut = in.readInt();
@@ -69,17 +69,18 @@ public final class SurveyCodec {
 
     /** Encodes a number of members. */
     public static byte[] encode(int memberCount) {
-        return bytes(out -> out.writeInt(memberCount));
+        return toBytes(out -> out.writeInt(memberCount));
     }
 
-    public static int memberCount(byte[] bytes) throws IOException {
+    public static int decodeMemberCount(byte[] bytes) throws IOException {
         return input(bytes).readInt();
     }
 
     /** Encodes the last change of a position; see {@link LastPlacement#event}. */
     public static byte[] encode(Optional<OverlayEvent> lastChange) {
-        Optional<SurveyMail.Change> last = Explanation.of(lastChange).last();
-        return bytes(out -> {
+        Optional<SurveyMail.Change> last =
+                PlacementMessages.toMessage(lastChange).last();
+        return toBytes(out -> {
             out.writeBoolean(last.isPresent());
             if (last.isPresent()) {
                 write(out, last.get());
@@ -87,10 +88,10 @@ public final class SurveyCodec {
         });
     }
 
-    public static Optional<OverlayEvent> lastChange(byte[] bytes) throws IOException {
+    public static Optional<OverlayEvent> decodeLastChange(byte[] bytes) throws IOException {
         DataInput in = input(bytes);
-        return Explanation.event(
-                new SurveyMail.Explained(in.readBoolean() ? Optional.of(change(in)) : Optional.empty()));
+        return PlacementMessages.toEvent(
+                new SurveyMail.Explained(in.readBoolean() ? Optional.of(readChange(in)) : Optional.empty()));
     }
 
     private static void write(DataOutput out, SurveyMail.Change change) throws IOException {
@@ -110,19 +111,19 @@ public final class SurveyCodec {
         }
     }
 
-    private static SurveyMail.Change change(DataInput in) throws IOException {
+    private static SurveyMail.Change readChange(DataInput in) throws IOException {
         return new SurveyMail.Change(
                 in.readLong(),
                 in.readBoolean(),
-                optionalText(in),
-                optionalText(in),
+                readOptionalText(in),
+                readOptionalText(in),
                 in.readUTF(),
                 in.readBoolean(),
                 in.readUTF(),
                 in.readLong(),
                 in.readLong(),
                 in.readLong(),
-                in.readBoolean() ? Optional.of(reason(in)) : Optional.empty());
+                in.readBoolean() ? Optional.of(readReason(in)) : Optional.empty());
     }
 
     private static void write(DataOutput out, SurveyMail.Reason reason) throws IOException {
@@ -139,9 +140,9 @@ public final class SurveyCodec {
         }
     }
 
-    private static SurveyMail.Reason reason(DataInput in) throws IOException {
+    private static SurveyMail.Reason readReason(DataInput in) throws IOException {
         String basis = in.readUTF();
-        Optional<String> other = optionalText(in);
+        Optional<String> other = readOptionalText(in);
         long costNanos = in.readLong();
         List<SurveyMail.Option> turnedDown = new ArrayList<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {
@@ -158,7 +159,7 @@ public final class SurveyCodec {
         }
     }
 
-    private static Optional<String> optionalText(DataInput in) throws IOException {
+    private static Optional<String> readOptionalText(DataInput in) throws IOException {
         return in.readBoolean() ? Optional.of(in.readUTF()) : Optional.empty();
     }
 
@@ -166,7 +167,7 @@ public final class SurveyCodec {
         return new DataInputStream(new ByteArrayInputStream(bytes));
     }
 
-    private static byte[] bytes(Content content) {
+    private static byte[] toBytes(Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             content.writeTo(new DataOutputStream(bytes));

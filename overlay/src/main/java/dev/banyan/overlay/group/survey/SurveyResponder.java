@@ -32,7 +32,7 @@ public final class SurveyResponder {
                         return Behaviors.same();
                     })
                     .onMessage(SurveyMail.Explain.class, question -> {
-                        question.replyTo().tell(Explanation.of(lastPlace.event()));
+                        question.replyTo().tell(PlacementMessages.toMessage(lastPlace.event()));
                         return Behaviors.same();
                     })
                     .onSignal(Terminated.class, signal -> Behaviors.stopped())

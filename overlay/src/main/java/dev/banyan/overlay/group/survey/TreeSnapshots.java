@@ -11,22 +11,22 @@ import java.util.List;
 public final class TreeSnapshots {
     private TreeSnapshots() {}
 
-    public static TreeSnapshot of(String group, NodeId self, TreeView v) {
+    public static TreeSnapshot of(String group, NodeId self, TreeView view) {
         List<TreeSnapshot.Child> children = new ArrayList<>();
-        v.childRttNanos()
+        view.childRttNanos()
                 .forEach((child, rtt) -> children.add(new TreeSnapshot.Child(child.name(), Duration.ofNanos(rtt))));
         return new TreeSnapshot(
                 group,
                 self.name(),
-                v.root().map(NodeId::name),
-                v.attached(),
-                v.parent().map(NodeId::name),
-                Duration.ofNanos(v.parentRttNanos()),
-                Duration.ofNanos(v.delayNanos()),
-                v.coordinateErrorP50(),
-                v.slots(),
+                view.root().map(NodeId::name),
+                view.attached(),
+                view.parent().map(NodeId::name),
+                Duration.ofNanos(view.parentRttNanos()),
+                Duration.ofNanos(view.delayNanos()),
+                view.coordinateErrorP50(),
+                view.slots(),
                 children,
-                v.subtree().stream()
+                view.subtree().stream()
                         .map(b -> new TreeSnapshot.Node(
                                 b.node().name(), b.parent().name()))
                         .toList());

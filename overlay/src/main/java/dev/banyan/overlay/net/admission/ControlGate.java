@@ -19,7 +19,7 @@ public final class ControlGate extends Setup {
      * Creates the gate.
      *
      * @param name the port's name in the log
-     * @param tls whether Artery uses TLS; its engines must then come from {@link #observe}
+     * @param tls whether Artery uses TLS; its engines must then come from {@link #reportingHandshakes}
      * @param timeout longest time from the acceptance of a connection to the end of its handshake
      */
     public ControlGate(String name, boolean tls, Duration timeout) {
@@ -31,12 +31,12 @@ public final class ControlGate extends Setup {
     }
 
     /** Returns a provider of the same engines that reports the handshakes of accepted connections to this gate. */
-    public SSLEngineProvider observe(SSLEngineProvider engines) {
+    public SSLEngineProvider reportingHandshakes(SSLEngineProvider engines) {
         return new SSLEngineProvider() {
             @Override
             public SSLEngine createServerSSLEngine(String hostname, int port) {
                 SSLEngine engine = engines.createServerSSLEngine(hostname, port);
-                gate.tell(new GatedListener.EngineCreated(engine));
+                gate.tellListener(new GatedListener.EngineCreated(engine));
                 return engine;
             }
 
@@ -44,7 +44,7 @@ public final class ControlGate extends Setup {
             public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
                 Option<Throwable> refusal = engines.verifyServerSession(hostname, session);
                 if (refusal.isEmpty()) {
-                    gate.tell(new GatedListener.SessionVerified(session));
+                    gate.tellListener(new GatedListener.SessionVerified(session));
                 }
                 return refusal;
             }

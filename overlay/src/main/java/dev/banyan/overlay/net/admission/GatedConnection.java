@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * costs no stream and no TLS buffers. The socket is reset when this actor stops.
  *
  * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server has not
- * {@linkplain PortGate#hold exempted} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
+ * {@linkplain PortGate#allowIdleUntil exempted} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
  */
 final class GatedConnection extends AbstractActorWithTimers {
     /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
@@ -24,7 +24,7 @@ final class GatedConnection extends AbstractActorWithTimers {
         IDLE
     }
 
-    private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
+    private static final String FRAME_SIZE_SETTING = "pekko.remote.artery.advanced.maximum-frame-size";
 
     private final ActorRef socket;
     private final Tcp.Connected addresses;
@@ -35,7 +35,7 @@ final class GatedConnection extends AbstractActorWithTimers {
     private Tcp.@Nullable Event awaitedAck;
 
     /** Bytes received before the stream requested data. */
-    private ByteString held = ByteString.emptyByteString();
+    private ByteString buffered = ByteString.emptyByteString();
 
     private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate gate) {
         this.socket = socket;
@@ -73,11 +73,11 @@ final class GatedConnection extends AbstractActorWithTimers {
     }
 
     private void hold(ByteString data) {
-        held = held.concat(data);
+        buffered = buffered.concat(data);
         tellListener(new GatedListener.DataArrived());
         FirstFrame frame = gate.handshake() == PortGate.Handshake.ARTERY_FRAME
                 ? FirstFrame.of(
-                        held, getContext().getSystem().settings().config().getBytes(FRAME_SIZE))
+                        buffered, getContext().getSystem().settings().config().getBytes(FRAME_SIZE_SETTING))
                 : FirstFrame.COMPLETE;
         switch (frame) {
             case INCOMPLETE -> socket.tell(TcpMessage.resumeReading(), getSelf());
@@ -95,15 +95,15 @@ final class GatedConnection extends AbstractActorWithTimers {
         return receiveBuilder()
                 .matchEquals(Timer.IDLE, tick -> {
                     boolean backPressured = awaitedAck != null && !gate.isRevoked(addresses.remoteAddress());
-                    idleTicks = backPressured || gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+                    idleTicks = backPressured || gate.isIdleAllowed(addresses.remoteAddress()) ? 0 : idleTicks + 1;
                     if (idleTicks > IDLE_TICKS) {
                         stop();
                     }
                 })
                 .match(Terminated.class, end -> stop())
-                .matchEquals(TcpMessage.resumeReading(), resume -> !held.isEmpty(), resume -> {
-                    stream.tell(new Tcp.Received(held), getSelf());
-                    held = ByteString.emptyByteString();
+                .matchEquals(TcpMessage.resumeReading(), resume -> !buffered.isEmpty(), resume -> {
+                    stream.tell(new Tcp.Received(buffered), getSelf());
+                    buffered = ByteString.emptyByteString();
                 })
                 .match(Tcp.Write.class, Tcp.Write::wantsAck, write -> {
                     awaitedAck = write.ack();

@@ -48,7 +48,7 @@ final class GatedListener extends AbstractActorWithTimers {
 
     record Authenticated(InetSocketAddress peer) {}
 
-    /** See {@link PortGate#authenticatedWithin}. */
+    /** See {@link PortGate#markAuthenticatedUpToQuota}. */
     record AuthenticatedWithin(InetSocketAddress peer, int quota) {}
 
     record EngineCreated(SSLEngine engine) {}
@@ -69,14 +69,14 @@ final class GatedListener extends AbstractActorWithTimers {
     private final PendingConnections<ActorRef> slots;
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
-    private final Set<ActorRef> withinQuota = new HashSet<>();
-    private final Queue<Ready> waiting = new ArrayDeque<>();
+    private final Set<ActorRef> exemptedByQuota = new HashSet<>();
+    private final Queue<Ready> awaitingHandover = new ArrayDeque<>();
     private final WarningBackoff warnings = new WarningBackoff();
     private ActorRef listener = getContext().getSystem().deadLetters();
-    private @Nullable ActorRef lastHandedOver;
+    private @Nullable ActorRef awaitingEngine;
     private int demand;
     private int connectionCount;
-    private long unloggedCount;
+    private long suppressedWarnings;
     private boolean unbinding;
     private boolean unbound;
 
@@ -124,7 +124,7 @@ final class GatedListener extends AbstractActorWithTimers {
                     unbinding = true;
                     listener.forward(unbind, getContext());
                 })
-                .match(DataArrived.class, data -> slots.heardFrom(getSender()))
+                .match(DataArrived.class, data -> slots.markDataReceived(getSender()))
                 .match(Ready.class, this::ready)
                 .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
                 .match(Authenticated.class, known -> forPeer(known.peer(), this::removePending))
@@ -169,31 +169,34 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private void ready(Ready ready) {
         if (pending.containsKey(ready.connection())) {
-            waiting.add(ready);
+            awaitingHandover.add(ready);
             handOver();
         }
     }
 
     /** Pekko does not say for which connection it creates a TLS engine, so only one connection at a time may be without its engine. */
     private void handOver() {
-        while (demand > 0 && !waiting.isEmpty() && !unbinding && !getTimers().isTimerActive(Timer.ENGINE_AWAITED)) {
-            Ready next = waiting.remove();
+        while (demand > 0
+                && !awaitingHandover.isEmpty()
+                && !unbinding
+                && !getTimers().isTimerActive(Timer.ENGINE_AWAITED)) {
+            Ready next = awaitingHandover.remove();
             demand--;
             server.tell(next.addresses(), next.connection());
             if (gate.handshake() == PortGate.Handshake.ARTERY_FRAME) {
                 removePending(next.connection());
             } else if (gate.handshake() == PortGate.Handshake.TLS) {
-                lastHandedOver = next.connection();
+                awaitingEngine = next.connection();
                 getTimers().startSingleTimer(Timer.ENGINE_AWAITED, Timer.ENGINE_AWAITED, gate.timeout());
             }
         }
     }
 
     private void engineCreated(SSLEngine engine) {
-        if (lastHandedOver != null && pending.containsKey(lastHandedOver)) {
-            engines.put(lastHandedOver, engine);
+        if (awaitingEngine != null && pending.containsKey(awaitingEngine)) {
+            engines.put(awaitingEngine, engine);
         }
-        lastHandedOver = null;
+        awaitingEngine = null;
         getTimers().cancel(Timer.ENGINE_AWAITED);
         handOver();
     }
@@ -203,9 +206,9 @@ final class GatedListener extends AbstractActorWithTimers {
     }
 
     private void exemptWithinQuota(AuthenticatedWithin known) {
-        if (withinQuota.size() < known.quota()) {
+        if (exemptedByQuota.size() < known.quota()) {
             forPeer(known.peer(), connection -> {
-                withinQuota.add(connection);
+                exemptedByQuota.add(connection);
                 removePending(connection);
             });
         }
@@ -232,14 +235,14 @@ final class GatedListener extends AbstractActorWithTimers {
                 "{}: no handshake from {} within {}",
                 gate.name(),
                 pending.get(connection),
-                Durations.text(gate.timeout()));
+                Durations.format(gate.timeout()));
         close(connection);
     }
 
     private void warnOfEviction(ActorRef connection) {
         InetSocketAddress peer = pending.get(connection);
-        if (peer == null || !warnings.takeDue(System.nanoTime())) {
-            unloggedCount++;
+        if (peer == null || !warnings.shouldLog(System.nanoTime())) {
+            suppressedWarnings++;
             return;
         }
         LOG.warn(
@@ -248,8 +251,8 @@ final class GatedListener extends AbstractActorWithTimers {
                 gate.name(),
                 host(peer),
                 PendingConnections.LIMIT,
-                unloggedCount == 0 ? "" : " (" + unloggedCount + " similar messages suppressed)");
-        unloggedCount = 0;
+                suppressedWarnings == 0 ? "" : " (" + suppressedWarnings + " similar messages suppressed)");
+        suppressedWarnings = 0;
     }
 
     private static String host(InetSocketAddress peer) {
@@ -263,8 +266,8 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private void forget(ActorRef connection) {
         removePending(connection);
-        withinQuota.remove(connection);
-        waiting.removeIf(next -> next.connection().equals(connection));
+        exemptedByQuota.remove(connection);
+        awaitingHandover.removeIf(next -> next.connection().equals(connection));
     }
 
     private void removePending(ActorRef connection) {

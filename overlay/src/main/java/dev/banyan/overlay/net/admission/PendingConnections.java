@@ -69,13 +69,13 @@ public final class PendingConnections<C> {
     public Optional<C> add(C connection, String host, long nowNanos) {
         Optional<C> evicted = slots.size() < limit
                 ? Optional.empty()
-                : Optional.of(evictable(nowNanos).orElse(connection));
+                : Optional.of(chooseVictim(nowNanos).orElse(connection));
         slots.put(connection, new Slot(new Kind(host, true), nowNanos, arrivalCount++, Math.sqrt(random.nextDouble())));
         evicted.ifPresent(slots::remove);
         return evicted;
     }
 
-    private Optional<C> evictable(long nowNanos) {
+    private Optional<C> chooseVictim(long nowNanos) {
         Map<Kind, Integer> sizes = new LinkedHashMap<>();
         slots.values().forEach(slot -> sizes.merge(slot.kind(), 1, Integer::sum));
         Optional<Map.Entry<C, Slot>> oldest = Optional.empty();
@@ -107,7 +107,7 @@ public final class PendingConnections<C> {
     }
 
     /** Records that a connection has sent data. Ignores one that holds no slot. */
-    public void heardFrom(C connection) {
+    public void markDataReceived(C connection) {
         slots.computeIfPresent(connection, (key, slot) -> slot.withData());
     }
 

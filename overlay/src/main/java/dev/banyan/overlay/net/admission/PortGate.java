@@ -28,9 +28,9 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final String name;
     private final Handshake handshake;
     private final Duration timeout;
-    private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, CompletionStage<?>> idleAllowedUntil = new ConcurrentHashMap<>();
     /** For each open connection, whether its credentials have been revoked. */
-    private final Map<InetSocketAddress, BooleanSupplier> revocations = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, BooleanSupplier> revocationChecks = new ConcurrentHashMap<>();
 
     private volatile @Nullable ActorRef listener;
     private volatile boolean suspended;
@@ -42,7 +42,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     }
 
     /**
-     * Creates the gate of an HTTP server, which must report {@link #requested} and {@link #authenticated}.
+     * Creates the gate of an HTTP server, which must report {@link #onRequest} and {@link #markAuthenticated}.
      *
      * @param name the port's name in the log
      * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any
@@ -53,46 +53,46 @@ public final class PortGate extends Inet.AbstractSocketOption {
     }
 
     /** Reports a request from this peer, which restarts the connection's timeout. The connection can still be evicted for another. */
-    public void requested(InetSocketAddress peer) {
-        revocable(peer, () -> false);
-        tell(new GatedListener.Requested(peer));
+    public void onRequest(InetSocketAddress peer) {
+        setRevocationCheck(peer, () -> false);
+        tellListener(new GatedListener.Requested(peer));
     }
 
     /** Exempts the connection from this peer from the limit and the timeout. */
-    public void authenticated(InetSocketAddress peer) {
-        tell(new GatedListener.Authenticated(peer));
+    public void markAuthenticated(InetSocketAddress peer) {
+        tellListener(new GatedListener.Authenticated(peer));
     }
 
-    /** As {@link #authenticated}, unless this method has exempted {@code quota} open connections already. */
-    public void authenticatedWithin(InetSocketAddress peer, int quota) {
-        tell(new GatedListener.AuthenticatedWithin(peer, quota));
+    /** As {@link #markAuthenticated}, unless this method has exempted {@code quota} open connections already. */
+    public void markAuthenticatedUpToQuota(InetSocketAddress peer, int quota) {
+        tellListener(new GatedListener.AuthenticatedWithin(peer, quota));
     }
 
     /** Lets the connection from this peer be silent until a stage completes. An unauthenticated connection still times out. */
-    public void hold(InetSocketAddress peer, CompletionStage<?> response) {
-        held.put(peer, response);
-        response.whenComplete((done, failure) -> held.remove(peer, response));
+    public void allowIdleUntil(InetSocketAddress peer, CompletionStage<?> response) {
+        idleAllowedUntil.put(peer, response);
+        response.whenComplete((done, failure) -> idleAllowedUntil.remove(peer, response));
     }
 
     /** Lets the connection from this peer time out, even under back-pressure, once the credentials of its latest request are revoked. */
-    public void revocable(InetSocketAddress peer, BooleanSupplier isRevoked) {
-        revocations.replace(peer, isRevoked);
+    public void setRevocationCheck(InetSocketAddress peer, BooleanSupplier isRevoked) {
+        revocationChecks.replace(peer, isRevoked);
     }
 
     void opened(InetSocketAddress peer) {
-        revocations.put(peer, () -> false);
+        revocationChecks.put(peer, () -> false);
     }
 
     void closed(InetSocketAddress peer) {
-        revocations.remove(peer);
+        revocationChecks.remove(peer);
     }
 
     boolean isRevoked(InetSocketAddress peer) {
-        return revocations.getOrDefault(peer, () -> false).getAsBoolean();
+        return revocationChecks.getOrDefault(peer, () -> false).getAsBoolean();
     }
 
     /** Sets whether the server is unable to read requests, as while it loads. No connection times out meanwhile. */
-    public void suspendTimeouts(boolean isSuspended) {
+    public void setTimeoutsSuspended(boolean isSuspended) {
         suspended = isSuspended;
     }
 
@@ -100,8 +100,8 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return suspended;
     }
 
-    boolean isHeld(InetSocketAddress peer) {
-        return suspended || held.containsKey(peer);
+    boolean isIdleAllowed(InetSocketAddress peer) {
+        return suspended || idleAllowedUntil.containsKey(peer);
     }
 
     String name() {
@@ -124,7 +124,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         listener = actor;
     }
 
-    void tell(Object message) {
+    void tellListener(Object message) {
         ActorRef actor = listener;
         if (actor != null) {
             actor.tell(message, ActorRef.noSender());

@@ -19,7 +19,8 @@ public final class Baseline {
     private static final int SHARED_VERSION = 5;
 
     /** The versions to state to an older core node. Such a node cannot be sent a reason, but these versions make it report that it is too old. */
-    public static final WireVersions FOR_OLDER_NODES = new WireVersions(SHARED_VERSION + 1, WireVersions.OWN.newest());
+    public static final WireVersions VERSIONS_FOR_OLDER_NODES =
+            new WireVersions(SHARED_VERSION + 1, WireVersions.OWN.newest());
 
     private static final Pattern OLDER_RELEASE = Pattern.compile("0\\.[0-2]\\.0(-.*)?");
 
@@ -37,15 +38,15 @@ public final class Baseline {
     }
 
     /** Returns the message for the operators of both nodes; {@code node} describes the older one. */
-    public static String refusal(String node) {
-        return node + " runs a Banyan version before 0.3.0: " + WireVersions.UPGRADE_STEP;
+    public static String refusalMessage(String node) {
+        return node + " runs a Banyan version before 0.3.0: " + WireVersions.UPGRADE_ADVICE;
     }
 
-    /** Closes a link to an older node. The node is sent the {@link #refusal}, now and at its further handshakes. */
+    /** Closes a link to an older node. The node is sent the {@link #refusalMessage}, now and at its further handshakes. */
     public static void refuse(Link link) {
         link.fail(
                 LinkReason.VERSION_MISMATCH,
-                refusal(link.peer().name() + " at " + link.peer().displayAddress()));
+                refusalMessage(link.peer().name() + " at " + link.peer().displayAddress()));
     }
 
     /**

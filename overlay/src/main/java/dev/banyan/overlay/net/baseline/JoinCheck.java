@@ -24,7 +24,7 @@ public final class JoinCheck extends JoinConfigCompatChecker {
 
     @Override
     public ConfigValidation check(Config theirs, Config own) {
-        return theirs.hasPath(KEY) ? Valid$.MODULE$ : new Invalid(seq(Baseline.refusal("the node")));
+        return theirs.hasPath(KEY) ? Valid$.MODULE$ : new Invalid(seq(Baseline.refusalMessage("the node")));
     }
 
     private static Seq<String> seq(String one) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MailScreen {
     /** The evidence that a frame gives about its sender's release. */
-    public enum Sign {
+    public enum Evidence {
         /** The frame is not a response. */
         NONE,
         /** The response is the same in all releases. */
@@ -38,7 +38,7 @@ public final class MailScreen {
         void ask(Link link);
 
         /** Returns what a frame shows about the peer's release. Does not consume the frame. */
-        Sign read(Frame frame);
+        Evidence classify(Frame frame);
     }
 
     /** After this time the link is passed to its listener anyway. It is still closed if a late response reveals an older node. */
@@ -49,7 +49,7 @@ public final class MailScreen {
 
     private final EventLoop loop;
     private final Question question;
-    private final Set<Port> holding = new LinkedHashSet<>();
+    private final Set<ScreenedLink> holding = new LinkedHashSet<>();
 
     /** Creates the screen for the links that run on {@code loop}. */
     public MailScreen(EventLoop loop, Question question) {
@@ -58,18 +58,18 @@ public final class MailScreen {
     }
 
     /** Returns the listener to use for one link. To {@code listener}, a link to an older node looks like a refused dial. */
-    public LinkListener before(LinkListener listener) {
-        return new Port(listener);
+    public LinkListener wrap(LinkListener listener) {
+        return new ScreenedLink(listener);
     }
 
     private record Hold(Link link, List<Frame> frames, Future<?> timeout) {}
 
-    private final class Port implements LinkListener {
+    private final class ScreenedLink implements LinkListener {
         private final LinkListener listener;
-        private boolean suspect;
+        private boolean mayBeOlder;
         private @Nullable Hold hold;
 
-        Port(LinkListener listener) {
+        ScreenedLink(LinkListener listener) {
             this.listener = listener;
         }
 
@@ -80,10 +80,12 @@ public final class MailScreen {
 
         @Override
         public void opened(Link link) {
-            suspect = Baseline.needsTest(link.version());
-            if (suspect) {
+            mayBeOlder = Baseline.needsTest(link.version());
+            if (mayBeOlder) {
                 hold = new Hold(
-                        link, new ArrayList<>(), loop.schedule(this::pass, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
+                        link,
+                        new ArrayList<>(),
+                        loop.schedule(this::releaseToListener, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
                 holding.add(this);
                 question.ask(link);
             } else {
@@ -93,18 +95,18 @@ public final class MailScreen {
 
         @Override
         public void received(Link link, Frame frame) {
-            Sign sign = suspect ? question.read(frame) : Sign.NONE;
-            if (sign == Sign.OLDER) {
+            Evidence sign = mayBeOlder ? question.classify(frame) : Evidence.NONE;
+            if (sign == Evidence.OLDER) {
                 frame.release();
-                linksTo(link).forEach(Port::refuse);
+                heldLinksToSamePeer(link).forEach(ScreenedLink::refuse);
                 Baseline.refuse(link);
                 return;
             }
-            if (sign != Sign.NONE) {
-                suspect = sign == Sign.UNCLEAR;
-                linksTo(link).forEach(Port::pass);
+            if (sign != Evidence.NONE) {
+                mayBeOlder = sign == Evidence.UNCLEAR;
+                heldLinksToSamePeer(link).forEach(ScreenedLink::releaseToListener);
             } else if (hold != null && hold.frames().size() == FRAMES_MAX) {
-                pass();
+                releaseToListener();
             }
             if (hold == null) {
                 listener.received(link, frame);
@@ -114,13 +116,13 @@ public final class MailScreen {
         }
 
         /** There can be several: two nodes that dial each other at once have two links, and respond on either. */
-        private List<Port> linksTo(Link link) {
+        private List<ScreenedLink> heldLinksToSamePeer(Link link) {
             return holding.stream()
                     .filter(port -> port.hold != null && port.hold.link().peer().equals(link.peer()))
                     .toList();
         }
 
-        private void pass() {
+        private void releaseToListener() {
             endHold().ifPresent(ended -> {
                 listener.opened(ended.link());
                 ended.frames().forEach(frame -> listener.received(ended.link(), frame));
@@ -148,7 +150,7 @@ public final class MailScreen {
         public void closed(LinkEnd end) {
             // A node that leaves may send its last mail and close the link without responding.
             if (hold != null && !hold.frames().isEmpty()) {
-                pass();
+                releaseToListener();
             }
             endHold();
             listener.closed(end);

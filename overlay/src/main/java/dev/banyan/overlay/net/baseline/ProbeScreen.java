@@ -20,7 +20,7 @@ public final class ProbeScreen<M> {
     /** The limit on nodes under test at once. Messages of further nodes are dropped, and repeated by their senders. */
     static final int TESTS_MAX = 128;
 
-    static final int HELD_MAX = 4;
+    static final int HELD_PER_NODE_MAX = 4;
 
     private static final int RESULTS_MAX = 4096;
 
@@ -32,12 +32,12 @@ public final class ProbeScreen<M> {
     private final Map<String, Result> results = new BoundedMap<>(RESULTS_MAX);
 
     /** Whether a recent test showed no older release. Only then may that node learn of the cluster, as an older node would try to join. */
-    public boolean hasPassed(long nowNanos, String address) {
+    public boolean passedRecentTest(long nowNanos, String address) {
         return hasResult(nowNanos, address, false);
     }
 
     /** Whether a recent test found an older node, which need not be probed. A probe from it causes a new test, to detect an upgrade at once. */
-    public boolean hasFailed(long nowNanos, String address) {
+    public boolean failedRecentTest(long nowNanos, String address) {
         return hasResult(nowNanos, address, true);
     }
 
@@ -46,13 +46,13 @@ public final class ProbeScreen<M> {
         return result != null && result.older() == older && nowNanos - result.nanos() < VALID_FOR.toNanos();
     }
 
-    /** Holds a message until {@link #tested}, and returns whether the caller must start the test. */
+    /** Holds a message until {@link #completeTest}, and returns whether the caller must start the test. */
     public boolean hold(String address, M message) {
         if (held.size() == TESTS_MAX && !held.containsKey(address)) {
             return false;
         }
         List<M> messages = held.computeIfAbsent(address, absent -> new ArrayList<>());
-        if (messages.size() == HELD_MAX) {
+        if (messages.size() == HELD_PER_NODE_MAX) {
             messages.remove(0);
         }
         messages.add(message);
@@ -60,7 +60,7 @@ public final class ProbeScreen<M> {
     }
 
     /** Records the result of a test, and returns the node's held messages in the order of their arrival. */
-    public List<M> tested(long nowNanos, String address, boolean older) {
+    public List<M> completeTest(long nowNanos, String address, boolean older) {
         results.remove(address);
         results.put(address, new Result(older, nowNanos));
         List<M> messages = held.remove(address);

@@ -46,14 +46,14 @@ final class AcceptStage implements Stage, OfferedLink {
         this.connection = connection;
         this.self = runtime.identity.node();
         this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
-        timeout.at(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
+        timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
         // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
         // connection is refused, it counts towards that limit until its socket closes.
         connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
     }
 
     @Override
-    public void frame(Frame frame) {
+    public void onFrame(Frame frame) {
         EnrolmentPort enrolment = connection.enrolment();
         if (enrolment != null) {
             enrol(enrolment, frame);
@@ -63,7 +63,7 @@ final class AcceptStage implements Stage, OfferedLink {
             if (hello == null && !finished) {
                 Hello received = HandshakeCodec.decodeHello(frame.payload());
                 self = runtime.selfIn(received.group());
-                check(received);
+                validateHello(received);
                 hello = received;
                 runtime.endHandshake(this);
             }
@@ -83,14 +83,14 @@ final class AcceptStage implements Stage, OfferedLink {
     private void enrol(EnrolmentPort port, Frame frame) {
         byte[] request = ByteBufUtil.getBytes(frame.payload());
         frame.release();
-        port.respond(connection.remote(), request)
-                .thenAccept(response -> connection.onLoop(() -> respond(response), () -> {}));
+        port.respond(connection.remoteHost(), request)
+                .thenAccept(response -> connection.runOnLoop(() -> sendEnrolmentResponse(response), () -> {}));
     }
 
-    private void respond(byte[] response) {
+    private void sendEnrolmentResponse(byte[] response) {
         if (!finished) {
             finishHandshake();
-            connection.finish(FrameEncoder.whole(connection.channel().alloc(), FrameTypes.WELCOME, response));
+            connection.closeGracefully(FrameEncoder.encode(connection.channel().alloc(), FrameTypes.WELCOME, response));
         }
     }
 
@@ -106,10 +106,10 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
-    private void check(Hello received) throws HandshakeException {
-        connection.requireProof(received.from());
+    private void validateHello(Hello received) throws HandshakeException {
+        connection.verifyPeerIdentity(received.from());
         Optional<String> obstacle = WireVersions.OWN
-                .obstacle(self, received.versions(), received.from())
+                .incompatibility(self, received.versions(), received.from())
                 .or(() -> runtime.refusedPeers.reasonFor(received.from()));
         if (obstacle.isPresent()) {
             throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
@@ -150,50 +150,50 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void accept(LinkListener listener) {
-        connection.onLoop(() -> accepted(listener), () -> listener.closed(expiredEnd()));
+        connection.runOnLoop(() -> openOnListenerLoop(listener), () -> listener.closed(handshakeExpired()));
     }
 
     @Override
     public void refuse(LinkReason reason, String text, List<Redirect> redirects) {
-        connection.onLoop(() -> reject(reason, text, redirects), () -> {});
+        connection.runOnLoop(() -> reject(reason, text, redirects), () -> {});
     }
 
     /**
      * Opens the link on the listener's event loop. The connection can safely change loops now, because the peer sends
      * nothing until it receives the WELCOME frame.
      */
-    private void accepted(LinkListener listener) {
+    private void openOnListenerLoop(LinkListener listener) {
         EventLoop target = listener.loop().orElse(connection.loop());
         if (finished || target == connection.loop()) {
             open(listener);
         } else {
             timeout.cancel();
-            connection.move(target, () -> open(listener));
+            connection.moveToLoop(target, () -> open(listener));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     private void open(LinkListener listener) {
         if (finished) {
-            listener.closed(expiredEnd());
+            listener.closed(handshakeExpired());
             return;
         }
         finishHandshake();
-        int version = WireVersions.OWN.common(hello().versions());
+        int version = WireVersions.OWN.newestCommon(hello().versions());
         HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(version, self);
         connection.rules(FrameRules.open(hello().kind(), runtime.settings));
         connection
                 .channel()
-                .writeAndFlush(FrameEncoder.whole(
+                .writeAndFlush(FrameEncoder.encode(
                         connection.channel().alloc(), FrameTypes.WELCOME, HandshakeCodec.encode(welcome)));
         OpenLink.open(
                 runtime,
                 connection,
-                new OpenLink.Terms(hello().from(), hello().kind(), hello().group(), version, false),
+                new OpenLink.Negotiated(hello().from(), hello().kind(), hello().group(), version, false),
                 listener);
     }
 
-    private LinkEnd expiredEnd() {
+    private LinkEnd handshakeExpired() {
         return LinkEnd.of(
                 LinkReason.HANDSHAKE_TIMEOUT,
                 "the handshake with " + hello().from() + " ended before the link was accepted",
@@ -205,19 +205,19 @@ final class AcceptStage implements Stage, OfferedLink {
             return;
         }
         finishHandshake();
-        String peer = hello == null ? connection.remote() : hello.from().toString();
+        String peer = hello == null ? connection.remoteHost() : hello.from().toString();
         if (misdirected) {
-            runtime.end(reason);
+            runtime.countQuietEnd(reason);
         } else {
-            runtime.fault(peer, reason, text);
+            runtime.reportFault(peer, reason, text);
         }
         HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
         ByteBuf frame =
-                FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
+                FrameEncoder.encode(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
         if (reason == LinkReason.BUSY) {
-            connection.drop(frame);
+            connection.closeWithFrame(frame);
         } else {
-            connection.finish(frame);
+            connection.closeGracefully(frame);
         }
     }
 
@@ -227,17 +227,17 @@ final class AcceptStage implements Stage, OfferedLink {
             return;
         }
         finishHandshake();
-        runtime.fault(connection.remote(), reason, detail);
+        runtime.reportFault(connection.remoteHost(), reason, detail);
         if (reason == LinkReason.HTTP_REQUEST) {
-            connection.finish(connection.channel().alloc().ioBuffer().writeBytes(HttpHint.ANSWER));
+            connection.closeGracefully(connection.channel().alloc().ioBuffer().writeBytes(HttpHint.RESPONSE));
         } else {
-            connection.finish(null);
+            connection.closeGracefully(null);
         }
     }
 
     @Override
-    public void firstBytes() {
-        runtime.heardFrom(this);
+    public void onFirstBytes() {
+        runtime.markDataReceived(this);
     }
 
     /**
@@ -247,14 +247,14 @@ final class AcceptStage implements Stage, OfferedLink {
      */
     void evict() {
         try {
-            connection.loop().execute(this::evicted);
+            connection.loop().execute(this::rejectEvicted);
         } catch (RejectedExecutionException e) {
             LOG.debug("{} has stopped and closed all connections", self);
         }
     }
 
     /** Rejects the connection, unless its hello has been validated since {@link #evict} was called. */
-    private void evicted() {
+    private void rejectEvicted() {
         if (hello == null) {
             reject(
                     LinkReason.TOO_MANY_HANDSHAKES,
@@ -266,26 +266,26 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     private void timedOut() {
-        if (!finished && (hello != null || !connection.extendHandshake(timeout))) {
+        if (!finished && (hello != null || !connection.tryExtendHandshake(timeout))) {
             reject(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
-                            + Durations.text(runtime.settings.handshakeTimeout()),
+                            + Durations.format(runtime.settings.handshakeTimeout()),
                     List.of());
         }
     }
 
     @Override
-    public void ended(Loss loss) {
+    public void onSocketClosed(Loss loss) {
         if (finished) {
             return;
         }
         finishHandshake();
         if (loss.midFrame()) {
-            runtime.fault(
-                    connection.remote(), LinkReason.TRUNCATED_FRAME, "the connection closed during the handshake");
+            runtime.reportFault(
+                    connection.remoteHost(), LinkReason.TRUNCATED_FRAME, "the connection closed during the handshake");
         } else {
-            runtime.end(LinkReason.CONNECTION_LOST);
+            runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
         }
     }
 

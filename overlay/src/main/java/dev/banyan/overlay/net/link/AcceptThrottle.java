@@ -29,17 +29,18 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         unregistered.add((Channel) accepted);
         context.fireChannelRead(accepted);
         if (context.channel().config().isAutoRead()) {
-            adjust(context.channel());
+            pauseOrResume(context.channel());
         }
     }
 
-    private void adjust(Channel server) {
+    private void pauseOrResume(Channel server) {
         unregistered.removeIf(channel -> channel.isRegistered() || !channel.isOpen());
         boolean pause = unregistered.size() >= UNREGISTERED_MAX;
         if (server.isOpen()) {
             server.config().setAutoRead(!pause);
             if (pause) {
-                var unused = server.eventLoop().schedule(() -> adjust(server), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                var unused =
+                        server.eventLoop().schedule(() -> pauseOrResume(server), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -31,11 +31,11 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     private static final int SPARE_BYTES = 512;
 
     private final SSLEngine engine;
-    private final ChannelHandlerContext beyondTls;
+    private final ChannelHandlerContext sslHandlerContext;
 
-    private BulkEncryption(SSLEngine engine, ChannelHandlerContext beyondTls) {
+    private BulkEncryption(SSLEngine engine, ChannelHandlerContext sslHandlerContext) {
         this.engine = engine;
-        this.beyondTls = beyondTls;
+        this.sslHandlerContext = sslHandlerContext;
     }
 
     /** Takes over the writes of an established session. Does nothing for the JDK's engine, which encrypts only one record per call. */
@@ -53,21 +53,21 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf plain = (ByteBuf) message;
         try {
-            beyondTls.write(plain.isReadable() ? encrypt(context, plain) : plain.retain(), promise);
+            sslHandlerContext.write(plain.isReadable() ? encrypt(context, plain) : plain.retain(), promise);
         } catch (SslClosedEngineException e) {
             promise.setFailure(e);
         } catch (SSLException | RuntimeException | Error e) {
             // End the link, even on an OutOfMemoryError: otherwise the peer would mistake later bytes for the missing
             // bytes.
             promise.setFailure(e);
-            beyondTls.fireExceptionCaught(e);
+            sslHandlerContext.fireExceptionCaught(e);
         } finally {
             plain.release();
         }
     }
 
     private ByteBuf encrypt(ChannelHandlerContext context, ByteBuf plain) throws SSLException {
-        ByteBuffer[] records = records(plain);
+        ByteBuffer[] records = splitIntoRecords(plain);
         int bytes = plain.readableBytes() + records.length * OVERHEAD_BYTES + SPARE_BYTES;
         ByteBuf encrypted = context.alloc().directBuffer(bytes, bytes);
         try {
@@ -82,7 +82,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
             encrypted.writerIndex(into.position());
             if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
                 // The buffer may hold the engine's reply to the peer's close_notify, so it is still sent.
-                var unused = beyondTls.write(encrypted.retain());
+                var unused = sslHandlerContext.write(encrypted.retain());
                 throw new SslClosedEngineException("the TLS session has ended");
             }
             if (result.bytesConsumed() != plain.readableBytes()) {
@@ -95,7 +95,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     }
 
     /** Splits the plaintext into record-sized slices, because the engine produces at most one record per source buffer. */
-    private static ByteBuffer[] records(ByteBuf plain) {
+    private static ByteBuffer[] splitIntoRecords(ByteBuf plain) {
         List<ByteBuffer> records = new ArrayList<>(1 + plain.readableBytes() / RECORD_BYTES);
         for (ByteBuffer part : plain.nioBuffers()) {
             int end = part.limit();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * link's event loop, except where noted.
  */
 final class BulkSocket {
-    private static final long SAMPLE_NANOS = 20_000_000;
+    private static final long SAMPLE_INTERVAL_NANOS = 20_000_000;
     private static final long SAMPLE_NANOS_MIN = 1_000_000;
 
     /** A receiver may delay the acknowledgement of this many segments. */
@@ -27,10 +27,10 @@ final class BulkSocket {
     private final OneWayDelay delay;
     private final DelayBackoff backoff = new DelayBackoff();
     private final long unsentLimit;
-    private final SendAhead ahead;
+    private final SendAhead sendAhead;
     private final Alarm alarm;
     private final CongestionChoice congestion;
-    private TcpInfo last;
+    private TcpInfo lastSample;
     private long kernelLimitBytes;
     private long writtenNanos;
     private long sampledNanos;
@@ -38,7 +38,7 @@ final class BulkSocket {
     private long bytesAtLastReceipt = -DATA_BYTES_MIN;
 
     /** The time of the last sample that found no data waiting for the network (as opposed to the peer's reader). */
-    private long unhinderedNanos;
+    private long lastUnblockedNanos;
 
     private boolean sampling;
     private boolean closed;
@@ -53,9 +53,9 @@ final class BulkSocket {
     BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, boolean paced, Runnable sampled) {
         this.channel = channel;
         this.unsentLimit = settings.unsentLimit();
-        this.ahead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
+        this.sendAhead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
         if (first.isLocal() && !paced) {
-            ahead.startQuickly();
+            sendAhead.startAtFastGrowthLimit();
         }
         this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
         this.alarm = new Alarm(channel.eventLoop(), BulkSocket::now, () -> {
@@ -63,10 +63,12 @@ final class BulkSocket {
             sampled.run();
         });
         this.congestion = new CongestionChoice(
-                settings.congestionControl(), name -> TcpOptions.congestionControl(channel, name), first.minRttNanos());
-        this.last = first;
+                settings.congestionControl(),
+                name -> TcpOptions.setCongestionControl(channel, name),
+                first.minRttNanos());
+        this.lastSample = first;
         this.kernelLimitBytes = unsentLimit;
-        this.roomBytes = Math.min(unsentLimit, ahead.limitBytes());
+        this.roomBytes = Math.min(unsentLimit, sendAhead.limitBytes());
         this.sentBytes = first.sentBytes();
         delay.sent(now() - first.sinceSentNanos(), sentBytes);
     }
@@ -103,7 +105,7 @@ final class BulkSocket {
 
     /** Called when the kernel has accepted more bytes. */
     void written() {
-        if (!sampling || isSlow()) {
+        if (!sampling || needsSmallQueue()) {
             writtenNanos = now();
             sample();
         }
@@ -119,13 +121,13 @@ final class BulkSocket {
             return OptionalLong.empty();
         }
         bytesAtLastReceipt = info.receivedBytes();
-        return OptionalLong.of(OneWayDelay.receipt(now() - info.sinceReceivedNanos(), bytesAtLastReceipt));
+        return OptionalLong.of(OneWayDelay.encodeReceipt(now() - info.sinceReceivedNanos(), bytesAtLastReceipt));
     }
 
     /** Processes a receipt that the peer created with {@link #nextReceipt}. May change {@link #roomBytes()}. */
-    void received(long receipt) {
+    void onReceipt(long receipt) {
         sample();
-        delay.received(receipt);
+        delay.onReceipt(receipt);
     }
 
     void close() {
@@ -138,8 +140,8 @@ final class BulkSocket {
      * limit on unsent bytes by up to 64 KiB, which is too much for so small a queue. The unsent bytes in the kernel are
      * therefore deducted from {@link #roomBytes()} in this case.
      */
-    private boolean isSlow() {
-        return ahead.limitBytes() < unsentLimit;
+    private boolean needsSmallQueue() {
+        return sendAhead.limitBytes() < unsentLimit;
     }
 
     private void sample() {
@@ -150,31 +152,34 @@ final class BulkSocket {
         }
         long now = now();
         if (!sampling || info.unsentBytes() == 0 || waitsForReader(info)) {
-            unhinderedNanos = now;
+            lastUnblockedNanos = now;
         }
-        backOff(now, info);
+        updateRateLimit(now, info);
         congestion.sampled(
-                now, info.minRttNanos(), info.queueNanos(), info.retransmittedBytes() > last.retransmittedBytes());
+                now,
+                info.minRttNanos(),
+                info.queueNanos(),
+                info.retransmittedBytes() > lastSample.retransmittedBytes());
         recordSent(now, info);
-        last = info;
+        lastSample = info;
         sampledNanos = now;
-        pathLimited = info.unsentBytes() > 0 && now - unhinderedNanos > 2 * SAMPLE_NANOS;
+        pathLimited = info.unsentBytes() > 0 && now - lastUnblockedNanos > 2 * SAMPLE_INTERVAL_NANOS;
         lossLimited = congestion.isLossLimited();
         resizeQueue(now);
         sampling = info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - writtenNanos < SAMPLE_NANOS_MIN;
         if (sampling) {
             // All links sample at the same instants, so that they share their wake-ups.
-            alarm.at(now + SAMPLE_NANOS - Math.floorMod(now, SAMPLE_NANOS));
+            alarm.fireBy(now + SAMPLE_INTERVAL_NANOS - Math.floorMod(now, SAMPLE_INTERVAL_NANOS));
         }
         if (roomBytes <= 0) {
             // The send queue is full, so sample again sooner. On a fast network, the queue of a new link has room again
             // after one round trip.
-            alarm.at(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - writtenNanos)));
+            alarm.fireBy(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - writtenNanos)));
         }
     }
 
-    private void backOff(long now, TcpInfo info) {
-        if (last.unsentBytes() + sentBytes - last.ackedBytes() < DATA_BYTES_MIN) {
+    private void updateRateLimit(long now, TcpInfo info) {
+        if (lastSample.unsentBytes() + sentBytes - lastSample.ackedBytes() < DATA_BYTES_MIN) {
             return;
         }
         long before = backoff.bytesPerSecond();
@@ -189,13 +194,13 @@ final class BulkSocket {
                 now,
                 new DelayBackoff.Sample(
                         now - sampledNanos,
-                        info.deliveredBytes() - last.deliveredBytes(),
-                        info.retransmittedBytes() - last.retransmittedBytes(),
+                        info.deliveredBytes() - lastSample.deliveredBytes(),
+                        info.retransmittedBytes() - lastSample.retransmittedBytes(),
                         queueNanos,
                         ageNanos,
                         info.rttNanos()));
         if (backoff.bytesPerSecond() != before) {
-            TcpOptions.maxRate(channel, backoff.bytesPerSecond());
+            TcpOptions.setMaxRate(channel, backoff.bytesPerSecond());
         }
     }
 
@@ -205,8 +210,8 @@ final class BulkSocket {
      */
     private void recordSent(long now, TcpInfo info) {
         long maxBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
-        sentBytes =
-                Math.max(info.ackedBytes() - 1, Math.min(maxBytes, sentBytes + info.sentBytes() - last.sentBytes()));
+        sentBytes = Math.max(
+                info.ackedBytes() - 1, Math.min(maxBytes, sentBytes + info.sentBytes() - lastSample.sentBytes()));
         delay.sent(now - info.sinceSentNanos(), sentBytes);
     }
 
@@ -216,17 +221,17 @@ final class BulkSocket {
      * attributed to the path's latency instead, and the result is false.
      */
     private boolean waitsForReader(TcpInfo info) {
-        return info.windowLimitedNanos() > last.windowLimitedNanos()
+        return info.windowLimitedNanos() > lastSample.windowLimitedNanos()
                 && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
     }
 
     private void resizeQueue(long now) {
-        ahead.acked(now, last.ackedBytes());
-        roomBytes = isSlow() ? ahead.limitBytes() - last.unsentBytes() : unsentLimit;
-        long wanted = Math.max(unsentLimit, ahead.limitBytes());
+        sendAhead.acked(now, lastSample.ackedBytes());
+        roomBytes = needsSmallQueue() ? sendAhead.limitBytes() - lastSample.unsentBytes() : unsentLimit;
+        long wanted = Math.max(unsentLimit, sendAhead.limitBytes());
         if (wanted != kernelLimitBytes) {
             kernelLimitBytes = wanted;
-            TcpOptions.unsentLimit(channel, wanted);
+            TcpOptions.setUnsentLimit(channel, wanted);
         }
     }
 }

@@ -19,13 +19,13 @@ final class CongestionChoice {
      * The path counts as lossy after this many losses that congestion does not explain. The count restarts whenever the
      * queueing delay exceeds a quarter of the minimum round-trip time, because such a delay indicates congestion.
      */
-    private static final int RANDOM_LOSSES = 3;
+    private static final int LOSSY_THRESHOLD = 3;
 
     private final Predicate<String> select;
-    private Optional<String> pending;
+    private Optional<String> pendingAlgorithm;
     private boolean usesBbr;
     private int randomLosses;
-    private long lossNanos;
+    private long lastLossNanos;
 
     /**
      * Selects the algorithm at once, unless it is BBR and the round trip is short.
@@ -34,7 +34,7 @@ final class CongestionChoice {
      */
     CongestionChoice(Optional<String> algorithm, Predicate<String> select, long minRttNanos) {
         this.select = select;
-        this.pending = algorithm;
+        this.pendingAlgorithm = algorithm;
         if (minRttNanos >= LONG_RTT_NANOS
                 || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
             selectPending();
@@ -50,9 +50,9 @@ final class CongestionChoice {
     void sampled(long nowNanos, long minRttNanos, long queueNanos, boolean retransmitted) {
         if (minRttNanos < LOSSY_RTT_NANOS_MIN || queueNanos > minRttNanos / 4) {
             randomLosses = 0;
-        } else if (retransmitted && nowNanos - lossNanos > 2 * (minRttNanos + queueNanos)) {
-            lossNanos = nowNanos;
-            randomLosses = Math.min(RANDOM_LOSSES, randomLosses + 1);
+        } else if (retransmitted && nowNanos - lastLossNanos > 2 * (minRttNanos + queueNanos)) {
+            lastLossNanos = nowNanos;
+            randomLosses = Math.min(LOSSY_THRESHOLD, randomLosses + 1);
         }
         if (isLossLimited()) {
             selectPending();
@@ -61,12 +61,13 @@ final class CongestionChoice {
 
     /** Whether the path is lossy and the link has not switched to BBR, which tolerates random loss. */
     boolean isLossLimited() {
-        return !usesBbr && randomLosses == RANDOM_LOSSES;
+        return !usesBbr && randomLosses == LOSSY_THRESHOLD;
     }
 
     private void selectPending() {
-        usesBbr = pending.filter(select).filter(CongestionChoice::isBbr).isPresent();
-        pending = Optional.empty();
+        usesBbr =
+                pendingAlgorithm.filter(select).filter(CongestionChoice::isBbr).isPresent();
+        pendingAlgorithm = Optional.empty();
     }
 
     private static boolean isBbr(String algorithm) {

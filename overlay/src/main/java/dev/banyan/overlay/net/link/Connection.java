@@ -75,7 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean handshakeExtended;
     private volatile long lastReadNanos;
     private long unattributedBytes;
-    private volatile PeerCounters.@Nullable Counter peer;
+    private volatile PeerCounters.@Nullable Counter peerCounter;
 
     private Connection(LinkRuntime runtime, Channel channel, FrameRules rules, @Nullable SslHandler tls) {
         this.runtime = runtime;
@@ -83,7 +83,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.tls = tls;
         this.createdNanos = runtime.now();
         this.lastReadNanos = createdNanos;
-        this.delayLine = runtime.emulated()
+        this.delayLine = runtime.isEmulated()
                 ? new DelayLine(
                         channel::eventLoop,
                         runtime.nanoClock,
@@ -95,17 +95,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
     }
 
-    /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#enter}; closing the connection releases the slot. */
+    /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#tryReserveSlot}; closing the connection releases the slot. */
     static Connection accepted(LinkRuntime runtime, Channel channel) {
-        SslHandler tls = runtime.tls.map(own -> own.accepting(channel.alloc())).orElse(null);
+        SslHandler tls =
+                runtime.tls.map(own -> own.newServerHandler(channel.alloc())).orElse(null);
         return new Connection(runtime, channel, FrameRules.AWAIT_HELLO, tls);
     }
 
     /** Like {@link #accepted}, for a socket that this node dials. */
     static Connection dialled(LinkRuntime runtime, Channel channel, LinkKind kind, String peerName) {
-        SslHandler tls = runtime.tls.map(own -> own.dialling(channel.alloc())).orElse(null);
+        SslHandler tls =
+                runtime.tls.map(own -> own.newClientHandler(channel.alloc())).orElse(null);
         Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings), tls);
-        connection.delayFrom(peerName);
+        connection.emulateLatencyFrom(peerName);
         return connection;
     }
 
@@ -158,7 +160,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     long lastReadFromPeerNanos() {
         long latest = lastReadNanos;
         for (Connection other : runtime.connections) {
-            if (other.peer == peer && other.createdNanos - lastReadNanos <= 0 && other.lastReadNanos - latest > 0) {
+            if (other.peerCounter == peerCounter
+                    && other.createdNanos - lastReadNanos <= 0
+                    && other.lastReadNanos - latest > 0) {
                 latest = other.lastReadNanos;
             }
         }
@@ -169,23 +173,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * Extends an expired handshake timeout if the path has a long round trip. The timeout is extended only once, and by
      * at most twice its configured length. Returns whether it was extended.
      */
-    boolean extendHandshake(Alarm timeout) {
+    boolean tryExtendHandshake(Alarm timeout) {
         TcpInfo info = handshakeExtended ? null : TcpOptions.info(channel);
         if (info == null || info.rttNanos() < SLOW_RTT_NANOS) {
             return false;
         }
         handshakeExtended = true;
         long maxNanos = 2 * runtime.settings.handshakeTimeout().toNanos();
-        timeout.at(runtime.now() + Math.min(maxNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
+        timeout.fireBy(runtime.now() + Math.min(maxNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
         return true;
     }
 
     /** The peer's host, for logs. The port is omitted because it differs for each connection. */
-    String remote() {
-        return remote(channel);
+    String remoteHost() {
+        return remoteHost(channel);
     }
 
-    static String remote(Channel channel) {
+    static String remoteHost(Channel channel) {
         ProxyTunnel.Opened tunnel = ProxyTunnel.of(channel);
         if (tunnel != null) {
             return tunnel.target();
@@ -196,14 +200,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Attributes all received bytes, including those so far, to the named peer. Call at most once. */
-    PeerCounters.Counter countFor(String peerName) {
+    PeerCounters.Counter attributeBytesTo(String peerName) {
         // A node that joins may dial a peer of which it knows only the address, so the peer's name may not have been
         // known until now.
         emulatedPeer = delayLine == null ? null : peerName;
-        PeerCounters peers = runtime.counters.ofPeers();
+        PeerCounters peers = runtime.counters.peerCounters();
         PeerCounters.Counter counter = peers.opened(peerName);
         counter.countReceived(unattributedBytes);
-        peer = counter;
+        peerCounter = counter;
         channel.closeFuture().addListener(done -> peers.closed(counter));
         return counter;
     }
@@ -214,7 +218,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      *
      * @param then runs on the target loop, even if the connection has closed in the meantime
      */
-    void move(EventLoop target, Runnable then) {
+    void moveToLoop(EventLoop target, Runnable then) {
         channel.deregister()
                 .addListener(gone -> target.register(channel).addListener(done -> {
                     if (!done.isSuccess()) {
@@ -227,7 +231,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * Prepares for large frames: selects the buffer pool for files, and makes TLS write many records into one buffer.
      */
-    void carryFiles() {
+    void tuneForLargeFrames() {
         channel.config().setAllocator(BufferPools.FILES);
 
         if (tls != null) {
@@ -236,13 +240,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Speeds up TLS for frames above {@link #FILE_WRAP_BYTES}. Small frames then no longer share TLS records. Idempotent. */
-    void encryptInBulk() {
+    void enableBulkEncryption() {
         if (tls != null && channel.pipeline().get(BulkEncryption.class) == null) {
             BulkEncryption.install(channel.pipeline(), tls);
         }
     }
 
-    void become(Stage next) {
+    void setStage(Stage next) {
         stage = next;
     }
 
@@ -256,8 +260,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * transit.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the timer is never cancelled, and closing twice is harmless
-    void finish(Outbound outbound, @Nullable ByteBuf lastFrame) {
-        become(new Draining(outbound));
+    void closeGracefully(Outbound outbound, @Nullable ByteBuf lastFrame) {
+        setStage(new Draining(outbound));
         decoder.stop();
         if (lastFrame != null) {
             outbound.write(lastFrame);
@@ -271,27 +275,27 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends the last frame, if any, and gracefully closes a connection whose handshake has not completed. */
-    void finish(@Nullable ByteBuf lastFrame) {
-        finish(Outbound.direct(channel, (bytes, sent) -> {}), lastFrame);
+    void closeGracefully(@Nullable ByteBuf lastFrame) {
+        closeGracefully(Outbound.direct(channel, (bytes, sent) -> {}), lastFrame);
     }
 
     /**
-     * Sends a last frame if the socket accepts it immediately, and then closes the socket. Unlike {@link #finish}, this
+     * Sends a last frame if the socket accepts it immediately, and then closes the socket. Unlike {@link #closeGracefully}, this
      * does not wait for the peer to close, so the file descriptor is freed at once.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the frame is best effort
-    void drop(ByteBuf lastFrame) {
-        become(new Draining(Outbound.direct(channel, (bytes, sent) -> {})));
+    void closeWithFrame(ByteBuf lastFrame) {
+        setStage(new Draining(Outbound.direct(channel, (bytes, sent) -> {})));
         decoder.stop();
         channel.writeAndFlush(lastFrame);
         closeSocket();
     }
 
     /** Delays the received frames by the emulated latency from the named peer, if the network is emulated. */
-    void delayFrom(String peerName) {
+    void emulateLatencyFrom(String peerName) {
         if (delayLine != null) {
             emulatedPeer = peerName;
-            delayLine.delay(runtime.delayFromNanos(peerName));
+            delayLine.setDelay(runtime.emulatedDelayNanos(peerName));
         }
     }
 
@@ -321,7 +325,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
-        release();
+        discardInput();
         closeSocket();
         stage.aborted();
     }
@@ -341,7 +345,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Runs the task on the connection's event loop, or runs {@code rejected} on the calling thread if the node has stopped. */
-    void onLoop(Runnable task, Runnable rejected) {
+    void runOnLoop(Runnable task, Runnable rejected) {
         EventLoop loop = loop();
         if (loop.inEventLoop()) {
             task.run();
@@ -354,13 +358,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Submits the task to the connection's event loop, which {@link #move} can change, unless already on it. Returns whether it submitted. */
+    /** Submits the task to the connection's event loop, which {@link #moveToLoop} can change, unless already on it. Returns whether it submitted. */
     private boolean forwardToLoop(Runnable task) {
-        boolean moved = !loop().inEventLoop();
-        if (moved) {
+        boolean isOtherThread = !loop().inEventLoop();
+        if (isOtherThread) {
             loop().execute(task);
         }
-        return moved;
+        return isOtherThread;
     }
 
     /** Releases the connection's slot after a failed dial, whether or not the channel ever became active. */
@@ -374,7 +378,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return false;
         }
         slotReleased = true;
-        runtime.leave();
+        runtime.releaseSlot();
         return true;
     }
 
@@ -395,7 +399,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void release() {
+    private void discardInput() {
         decoder.stop();
         if (delayLine != null) {
             delayLine.discard();
@@ -411,16 +415,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Counts received bytes. If the peer is still unknown, {@link #countFor} adds the bytes to the peer's counter later. */
-    private void count(int bytes) {
+    /** Counts received bytes. If the peer is still unknown, {@link #attributeBytesTo} adds the bytes to the peer's counter later. */
+    private void countReceivedBytes(int bytes) {
         runtime.counters.countReceived(bytes);
-        if (peer == null) {
+        if (peerCounter == null) {
             if (unattributedBytes == 0) {
-                stage.firstBytes();
+                stage.onFirstBytes();
             }
             unattributedBytes += bytes;
         } else {
-            peer.countReceived(bytes);
+            peerCounter.countReceived(bytes);
         }
     }
 
@@ -438,7 +442,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      *
      * @throws HandshakeException if a check fails
      */
-    void requireProof(NodeId node) throws HandshakeException {
+    void verifyPeerIdentity(NodeId node) throws HandshakeException {
         if (tls == null) {
             return;
         }
@@ -447,7 +451,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!names.contains(node.name())) {
             throw new HandshakeException(
                     LinkReason.WRONG_CERTIFICATE,
-                    remote() + " identifies itself as " + node.name() + ", but its certificate names " + names);
+                    remoteHost() + " identifies itself as " + node.name() + ", but its certificate names " + names);
         }
         if (!node.isEdge() && Certificates.isEdge(Certificates.ofPeer(session).get(0))) {
             throw new HandshakeException(
@@ -490,15 +494,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         tlsFailed = true;
         if (tls != null && tls.handshakeFuture().isSuccess()) {
-            stage.fault(LinkReason.TLS_FAILED, "TLS error: " + NodeTls.reason(cause));
+            stage.fault(LinkReason.TLS_FAILED, "TLS error: " + NodeTls.rootCauseMessage(cause));
         } else if (cause instanceof NotSslRecordException) {
             stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
             boolean dialled = tls != null && tls.engine().getUseClientMode();
-            Optional<String> foreign = runtime.tls.filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
+            Optional<String> foreign = runtime.tls.filter(own -> dialled).flatMap(own -> own.explainUntrustedCa(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
-                    foreign.orElse(NodeTls.reason(cause)
+                    foreign.orElse(NodeTls.rootCauseMessage(cause)
                             + "; each node needs a valid certificate from a CA that the other node trusts"
                             + " (banyan.security)"));
         }
@@ -514,7 +518,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             networkFailure = !SocketErrors.isEndByPeer(broken);
         } else {
             networkFailure = true;
-            runtime.fault(remote(), LinkReason.INTERNAL_ERROR, String.valueOf(cause));
+            runtime.reportFault(remoteHost(), LinkReason.INTERNAL_ERROR, String.valueOf(cause));
         }
         closeSocket();
     }
@@ -528,7 +532,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         // the proxy restarts or loses its route to the peer.
         boolean reset = !networkFailure && ProxyTunnel.of(channel) == null;
         Stage.Loss loss = new Stage.Loss(
-                failure == null ? "the connection closed unexpectedly" : failure, reset, decoder.midFrame());
+                failure == null ? "the connection closed unexpectedly" : failure, reset, decoder.isMidFrame());
         decoder.stop();
         // An emulated delay also applies to the end of the connection. The connection stays in the runtime's set of
         // connections until the delay has passed, so that it can still be aborted in the meantime.
@@ -536,7 +540,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 0,
                 () -> {
                     runtime.connections.remove(this);
-                    stage.ended(loss);
+                    stage.onSocketClosed(loss);
                 },
                 () -> runtime.connections.remove(this));
     }
@@ -556,7 +560,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (frame.type() == FrameTypes.HELLO && delayLine != null) {
                 delayFromSenderOf(frame);
             }
-            deliverAfterDelay(frame.payload().readableBytes(), () -> stage.frame(frame), frame::release);
+            deliverAfterDelay(frame.payload().readableBytes(), () -> stage.onFrame(frame), frame::release);
         }
 
         @Override
@@ -566,7 +570,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         private void delayFromSenderOf(Frame hello) {
             try {
-                delayFrom(HandshakeCodec.decodeHello(hello.payload()).from().name());
+                emulateLatencyFrom(
+                        HandshakeCodec.decodeHello(hello.payload()).from().name());
             } catch (HandshakeException e) {
                 // The stage will hit the same error and respond to it. Without a peer name, no delay applies.
             }
@@ -584,7 +589,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 if (!isPartitioned()) {
                     lastReadNanos = runtime.now();
                 }
-                count(buffer.readableBytes());
+                countReceivedBytes(buffer.readableBytes());
             }
             context.fireChannelRead(message);
         }
@@ -600,11 +605,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         @Override
         public void socketWritable() {
-            outbound.writable();
+            outbound.onSocketWritable();
         }
 
         @Override
-        public void frame(Frame frame) {
+        public void onFrame(Frame frame) {
             frame.release();
         }
 
@@ -612,9 +617,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         public void fault(LinkReason reason, String detail) {}
 
         @Override
-        public void ended(Loss loss) {
+        public void onSocketClosed(Loss loss) {
             outbound.discard();
-            release();
+            discardInput();
         }
 
         @Override

@@ -29,7 +29,7 @@ final class DelayBackoff {
     private static final long SLOW_BYTES_PER_SECOND = 40_000;
 
     /** The queue counts as empty below this delay, which is indistinguishable from measurement error. */
-    private static final long EMPTY_NANOS = 15_000_000;
+    private static final long EMPTY_QUEUE_NANOS = 15_000_000;
 
     /**
      * The length of an epoch. All links return to the default target together, at multiples of this time. Otherwise a
@@ -97,7 +97,7 @@ final class DelayBackoff {
      */
     private static final long APPROACH_NANOS = 500_000_000;
 
-    private static final double GAIN_MAX = 2;
+    private static final double GROWTH_FACTOR_MAX = 2;
 
     /** While the queue is empty, the limit is removed if it exceeds this many times the delivered rate. */
     private static final int UNUSED_FACTOR = 4;
@@ -123,10 +123,10 @@ final class DelayBackoff {
     /** The link's share of the bottleneck in bytes per second; infinite while there is no limit. */
     private double share = Double.POSITIVE_INFINITY;
 
-    private double lastDelivered;
+    private double lastDeliveredRate;
     private long drainEndNanos;
     private long targetNanos = TARGET_NANOS;
-    private long lastNanos;
+    private long lastSampleNanos;
     private long roundNanos;
     private long roundBytes;
     private long roundRetransmittedBytes;
@@ -143,11 +143,11 @@ final class DelayBackoff {
     /** The highest queueing delay in the current series of drains; 0 outside such a series. */
     private long peakNanos;
 
-    private long withheldNanos;
+    private long drainedDelayNanos;
 
     /** The limit in bytes per second, or {@link #UNLIMITED}. */
     long bytesPerSecond() {
-        return Math.max(BYTES_PER_SECOND_MIN, (long) (lastNanos < drainEndNanos ? DRAIN_GAIN * share : share));
+        return Math.max(BYTES_PER_SECOND_MIN, (long) (lastSampleNanos < drainEndNanos ? DRAIN_GAIN * share : share));
     }
 
     /**
@@ -156,8 +156,8 @@ final class DelayBackoff {
      * @param nowNanos the end of the sample's interval; positive. Epochs coincide on nodes whose clocks agree.
      */
     void add(long nowNanos, Sample sample) {
-        long previousNanos = lastNanos;
-        lastNanos = nowNanos;
+        long previousNanos = lastSampleNanos;
+        lastSampleNanos = nowNanos;
         if (nowNanos - sample.nanos() - previousNanos > IDLE_NANOS) {
             share = Double.POSITIVE_INFINITY;
             peakNanos = 0;
@@ -194,7 +194,7 @@ final class DelayBackoff {
         hasDeepBuffer = false;
         peakNanos = 0;
         if (Double.isFinite(share)) {
-            withhold(Math.min(queueNanos, TARGET_NANOS + ALLOWANCE_NANOS) + EMPTY_NANOS);
+            drainDelay(Math.min(queueNanos, TARGET_NANOS + ALLOWANCE_NANOS) + EMPTY_QUEUE_NANOS);
         }
     }
 
@@ -207,26 +207,26 @@ final class DelayBackoff {
         } else if (!targetRaised && lossyRounds > 1) {
             targetNanos = SHALLOW_TARGET_NANOS;
         }
-        double delivered = 1e9 * roundBytes / roundNanos;
-        emptyRounds = measuredNanos < EMPTY_NANOS ? emptyRounds + 1 : 0;
-        long queueNanos = Math.max(0, measuredNanos - allowanceNanos(delivered));
+        double deliveredRate = 1e9 * roundBytes / roundNanos;
+        emptyRounds = measuredNanos < EMPTY_QUEUE_NANOS ? emptyRounds + 1 : 0;
+        long queueNanos = Math.max(0, measuredNanos - allowanceNanos(deliveredRate));
         if (queueNanos > targetNanos) {
             if (Double.isInfinite(share)) {
                 // The first estimate of the share is the higher of the last two delivered rates, because the next round
                 // can still lower it.
-                share = Math.max(lastDelivered, delivered);
+                share = Math.max(lastDeliveredRate, deliveredRate);
             } else if (queueNanos >= UNCHANGED_FRACTION * peakNanos) {
-                share = Math.min(share, delivered);
+                share = Math.min(share, deliveredRate);
                 if (peakNanos > 0) {
                     share *= 1 - Math.min(DECREASE_MAX, (queueNanos - targetNanos) / (4.0 * roundNanos));
                 }
             }
-            drain(queueNanos);
+            drainOrRaiseTarget(queueNanos);
         } else {
             peakNanos = 0;
-            grow(queueNanos, delivered);
+            growShare(queueNanos, deliveredRate);
         }
-        lastDelivered = delivered;
+        lastDeliveredRate = deliveredRate;
     }
 
     /**
@@ -234,37 +234,39 @@ final class DelayBackoff {
      * more delay also lets a slow link gain share from faster links. The result is 0 unless {@link #hasDeepBuffer} is
      * set.
      */
-    private long allowanceNanos(double delivered) {
-        return hasDeepBuffer ? (long) (ALLOWANCE_NANOS * Math.sqrt(Math.min(1, SLOW_BYTES_PER_SECOND / delivered))) : 0;
+    private long allowanceNanos(double deliveredRate) {
+        return hasDeepBuffer
+                ? (long) (ALLOWANCE_NANOS * Math.sqrt(Math.min(1, SLOW_BYTES_PER_SECOND / deliveredRate)))
+                : 0;
     }
 
-    private void grow(long queueNanos, double delivered) {
+    private void growShare(long queueNanos, double deliveredRate) {
         double roomNanos = targetNanos - queueNanos;
         double seconds = roundNanos / 1e9;
         double gain = Math.min(
-                GAIN_MAX,
+                GROWTH_FACTOR_MAX,
                 1 + roomNanos * roundNanos / (2 * Math.pow((double) Math.max(roundNanos, APPROACH_NANOS), 2)));
-        double probe =
-                Math.min(GAIN_MAX, 1 + emptyRounds * Math.min(PROBE_PER_ROUND, PROBE_ACCELERATION * seconds * seconds));
-        share = Math.max(share * probe, delivered * gain)
+        double probe = Math.min(
+                GROWTH_FACTOR_MAX, 1 + emptyRounds * Math.min(PROBE_PER_ROUND, PROBE_ACCELERATION * seconds * seconds));
+        share = Math.max(share * probe, deliveredRate * gain)
                 + STEP_BYTES_PER_SECOND * Math.min(1, seconds) * roomNanos / targetNanos;
-        if (emptyRounds > 0 && share > UNUSED_FACTOR * delivered) {
+        if (emptyRounds > 0 && share > UNUSED_FACTOR * deliveredRate) {
             share = Double.POSITIVE_INFINITY;
         }
     }
 
-    private void drain(long queueNanos) {
+    private void drainOrRaiseTarget(long queueNanos) {
         if (peakNanos == 0 || queueNanos < UNCHANGED_FRACTION * peakNanos) {
             peakNanos = 0;
-            withheldNanos = 0;
+            drainedDelayNanos = 0;
         }
         peakNanos = Math.max(peakNanos, queueNanos);
-        if (withheldNanos > FOREIGN_FACTOR * peakNanos) {
+        if (drainedDelayNanos > FOREIGN_FACTOR * peakNanos) {
             targetNanos = (long) (FOREIGN_FACTOR * peakNanos);
             targetRaised = true;
             peakNanos = 0;
         } else {
-            withhold((long) (DRAINED_FRACTION * (queueNanos - targetNanos)));
+            drainDelay((long) (DRAINED_FRACTION * (queueNanos - targetNanos)));
         }
     }
 
@@ -273,8 +275,8 @@ final class DelayBackoff {
      * the bytes that the share carries in {@code nanos}. If all links do the same, the queueing delay falls by {@code
      * nanos}.
      */
-    private void withhold(long nanos) {
-        withheldNanos += nanos;
-        drainEndNanos = Math.max(drainEndNanos, lastNanos) + (long) (nanos / (1 - DRAIN_GAIN));
+    private void drainDelay(long nanos) {
+        drainedDelayNanos += nanos;
+        drainEndNanos = Math.max(drainEndNanos, lastSampleNanos) + (long) (nanos / (1 - DRAIN_GAIN));
     }
 }

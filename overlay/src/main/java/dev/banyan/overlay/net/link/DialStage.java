@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** The handshake stage of a dialled connection: sends the HELLO, and waits for the WELCOME or REFUSED. */
 final class DialStage implements Stage {
-    record Call(Hello hello, LinkListener listener) {}
+    record Request(Hello hello, LinkListener listener) {}
 
     private final LinkRuntime runtime;
     private final Connection connection;
@@ -25,31 +25,31 @@ final class DialStage implements Stage {
     private final Alarm timeout;
     private boolean finished;
 
-    /** Starts the handshake timeout. Nothing is sent until {@link #sayHello} is called. */
-    DialStage(LinkRuntime runtime, Connection connection, Call call) {
+    /** Starts the handshake timeout. Nothing is sent until {@link #sendHello} is called. */
+    DialStage(LinkRuntime runtime, Connection connection, Request call) {
         this.runtime = runtime;
         this.connection = connection;
         this.hello = call.hello();
         this.listener = call.listener();
         this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
-        timeout.at(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
+        timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
-    void sayHello() {
+    void sendHello() {
         connection
                 .channel()
-                .writeAndFlush(FrameEncoder.whole(
+                .writeAndFlush(FrameEncoder.encode(
                         connection.channel().alloc(), FrameTypes.HELLO, HandshakeCodec.encode(hello)));
     }
 
     @Override
-    public void frame(Frame frame) {
+    public void onFrame(Frame frame) {
         try {
             if (frame.type() == FrameTypes.WELCOME) {
-                welcomed(HandshakeCodec.decodeWelcome(frame.payload()));
+                onWelcome(HandshakeCodec.decodeWelcome(frame.payload()));
             } else {
-                refused(HandshakeCodec.decodeRefused(frame.payload()));
+                onRefused(HandshakeCodec.decodeRefused(frame.payload()));
             }
         } catch (HandshakeException e) {
             fault(e.reason(), String.valueOf(e.getMessage()));
@@ -58,9 +58,9 @@ final class DialStage implements Stage {
         }
     }
 
-    private void welcomed(HandshakeCodec.Welcome welcome) throws HandshakeException {
+    private void onWelcome(HandshakeCodec.Welcome welcome) throws HandshakeException {
         NodeId peer = hello.isMail() ? welcome.from() : hello.to();
-        connection.requireProof(peer);
+        connection.verifyPeerIdentity(peer);
         if (!hello.isFor(welcome.from())) {
             throw new HandshakeException(
                     LinkReason.WRONG_NODE, "expected node " + hello.to() + ", but " + welcome.from() + " responded");
@@ -71,36 +71,36 @@ final class DialStage implements Stage {
                     welcome.from() + " chose protocol version " + welcome.version() + ", which was not offered");
         }
         finishHandshake();
-        connection.delayFrom(peer.name());
+        connection.emulateLatencyFrom(peer.name());
         OpenLink.open(
                 runtime,
                 connection,
-                new OpenLink.Terms(peer, hello.kind(), hello.group(), welcome.version(), true),
+                new OpenLink.Negotiated(peer, hello.kind(), hello.group(), welcome.version(), true),
                 listener);
     }
 
-    private void refused(HandshakeCodec.Refused refused) throws HandshakeException {
-        NodeId answering = refused.from();
-        connection.requireProof(answering);
+    private void onRefused(HandshakeCodec.Refused refused) throws HandshakeException {
+        NodeId responder = refused.from();
+        connection.verifyPeerIdentity(responder);
         boolean restarted = refused.reason() == LinkReason.WRONG_NODE
-                && answering.name().equals(hello.to().name())
-                && answering.incarnation() > hello.to().incarnation();
+                && responder.name().equals(hello.to().name())
+                && responder.incarnation() > hello.to().incarnation();
         String text = refused.text();
         if (refused.reason() == LinkReason.REVOKED) {
-            runtime.revocationNotice = Optional.of(answering.name() + " refuses this node: " + text);
+            runtime.revocationNotice = Optional.of(responder.name() + " refuses this node: " + text);
         }
         if (refused.reason() == LinkReason.VERSION_MISMATCH) {
             text = WireVersions.OWN
-                    .obstacle(hello.from(), refused.versions(), answering)
+                    .incompatibility(hello.from(), refused.versions(), responder)
                     .orElse(text);
-            runtime.fault(answering.toString(), refused.reason(), text);
+            runtime.reportFault(responder.toString(), refused.reason(), text);
         } else {
-            runtime.end(refused.reason());
+            runtime.countQuietEnd(refused.reason());
         }
-        connection.finish(null);
+        connection.closeGracefully(null);
         fail(new LinkEnd(
                 refused.reason(),
-                answering + " refused the link: " + refused.reason() + ": " + text,
+                responder + " refused the link: " + refused.reason() + ": " + text,
                 restarted,
                 refused.redirects()));
     }
@@ -113,15 +113,15 @@ final class DialStage implements Stage {
         if (hello.isMail() && reason == LinkReason.HANDSHAKE_TIMEOUT) {
             // Handshakes of mail links often time out under overload, so this is not logged. The socket is closed at
             // once, because an unresponsive peer would not close its end.
-            runtime.end(reason);
-            connection.finish(null);
+            runtime.countQuietEnd(reason);
+            connection.closeGracefully(null);
             connection.closeSocket();
         } else if (runtime.mayBeMisdirected(hello) && isSignOfOtherMachine(reason)) {
-            runtime.misdirected(peer(), reason, detail);
-            connection.finish(null);
+            runtime.countMisdirected(peer(), reason, detail);
+            connection.closeGracefully(null);
         } else {
-            runtime.fault(peer(), reason, detail);
-            connection.finish(null);
+            runtime.reportFault(peer(), reason, detail);
+            connection.closeGracefully(null);
         }
         fail(LinkEnd.of(reason, "handshake with " + peer() + ": " + detail, reason == LinkReason.REVOKED));
     }
@@ -140,24 +140,24 @@ final class DialStage implements Stage {
 
     private String peer() {
         return hello.to().equals(LinkKind.Mail.ANY_NODE)
-                ? connection.remote()
+                ? connection.remoteHost()
                 : hello.to().toString();
     }
 
     private void timedOut() {
-        if (!finished && !connection.extendHandshake(timeout)) {
+        if (!finished && !connection.tryExtendHandshake(timeout)) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    "no response within " + Durations.text(runtime.settings.handshakeTimeout()));
+                    "no response within " + Durations.format(runtime.settings.handshakeTimeout()));
         }
     }
 
     @Override
-    public void ended(Loss loss) {
+    public void onSocketClosed(Loss loss) {
         if (finished) {
             return;
         }
-        runtime.end(LinkReason.CONNECTION_LOST);
+        runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
         fail(LinkEnd.of(
                 LinkReason.CONNECTION_LOST,
                 "handshake with " + peer() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
@@ -167,7 +167,7 @@ final class DialStage implements Stage {
     @Override
     public void aborted() {
         if (!finished) {
-            runtime.end(LinkReason.ABORTED);
+            runtime.countQuietEnd(LinkReason.ABORTED);
             fail(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
@@ -175,8 +175,8 @@ final class DialStage implements Stage {
     @Override
     public void stop() {
         if (!finished) {
-            runtime.end(LinkReason.CLOSED_HERE);
-            connection.finish(null);
+            runtime.countQuietEnd(LinkReason.CLOSED_HERE);
+            connection.closeGracefully(null);
             fail(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
         }
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Detects Netty's epoll transport. Its classes are an optional dependency, so check here before using them. */
 final class EpollSupport {
     /** The reason why the transport cannot be loaded; empty if it is available. */
-    static final Optional<String> OBSTACLE = load();
+    static final Optional<String> UNAVAILABILITY_CAUSE = load();
 
     private EpollSupport() {}
 
@@ -21,6 +21,6 @@ final class EpollSupport {
     }
 
     static boolean isEpoll(Channel channel) {
-        return OBSTACLE.isEmpty() && channel instanceof EpollSocketChannel;
+        return UNAVAILABILITY_CAUSE.isEmpty() && channel instanceof EpollSocketChannel;
     }
 }

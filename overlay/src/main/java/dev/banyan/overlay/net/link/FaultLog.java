@@ -24,12 +24,12 @@ final class FaultLog {
     private static final Duration PERSISTENT_AFTER = Duration.ofMinutes(3);
 
     /** If a fault has not recurred for this long, its next occurrence counts as the first. */
-    private static final Duration OVER_AFTER = Duration.ofMinutes(2);
+    private static final Duration RESET_AFTER = Duration.ofMinutes(2);
 
     private record Key(String peer, LinkReason reason) {}
 
     private static final class Entry {
-        private final WarningBackoff notices = new WarningBackoff();
+        private final WarningBackoff infoMessages = new WarningBackoff();
         private final WarningBackoff warnings = new WarningBackoff();
         private long sinceNanos;
         private long lastNanos;
@@ -41,8 +41,8 @@ final class FaultLog {
         }
 
         /** Records an occurrence, and returns for how long the fault has been recurring. */
-        Duration occurred(long nowNanos) {
-            if (nowNanos - lastNanos >= OVER_AFTER.toNanos()) {
+        Duration recordOccurrence(long nowNanos) {
+            if (nowNanos - lastNanos >= RESET_AFTER.toNanos()) {
                 sinceNanos = nowNanos;
             }
             lastNanos = nowNanos;
@@ -74,15 +74,15 @@ final class FaultLog {
         if (entries.size() > MAX_ENTRIES) {
             entries.remove(entries.keySet().iterator().next());
         }
-        Duration recurring = entry.occurred(nowNanos);
+        Duration recurring = entry.recordOccurrence(nowNanos);
         Optional<String> advice = adviceIfTransient(key.reason());
         boolean isWarning = advice.isEmpty() || recurring.compareTo(PERSISTENT_AFTER) >= 0;
-        if (!(isWarning ? entry.warnings : entry.notices).takeDue(nowNanos)) {
+        if (!(isWarning ? entry.warnings : entry.infoMessages).shouldLog(nowNanos)) {
             entry.suppressedCount++;
             return Optional.empty();
         }
         String suffix = isWarning && advice.isPresent()
-                ? "; this has recurred for " + Durations.rounded(recurring) + ": " + advice.get()
+                ? "; this has recurred for " + Durations.formatRounded(recurring) + ": " + advice.get()
                 : "";
         if (entry.suppressedCount > 0) {
             suffix += " (" + entry.suppressedCount + " similar messages suppressed)";

@@ -25,22 +25,22 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
     /**
      * Picks one of a name's addresses at random, because a seed's name may stand for several nodes, some of them down.
      */
-    static final HostLookup ANY_ADDRESS = new HostLookup(true);
+    static final HostLookup RANDOM_ADDRESS = new HostLookup(true);
 
     /** The size of the pool. An unresponsive name server delays other lookups only if it blocks this many threads. */
     private static final int THREADS_MAX = 16;
 
     private static final int IDLE_SECONDS = 1;
-    private static final Executor THREADS = threads();
+    private static final Executor THREADS = createPool();
 
-    private final boolean anyAddress;
+    private final boolean picksRandomly;
 
-    private HostLookup(boolean anyAddress) {
-        this.anyAddress = anyAddress;
+    private HostLookup(boolean picksRandomly) {
+        this.picksRandomly = picksRandomly;
     }
 
     /** Picks a random address in the family (IPv4 or IPv6) of the first address, because a node usually listens in only one family. */
-    static InetAddress anyOf(InetAddress[] addresses) {
+    static InetAddress pickRandom(InetAddress[] addresses) {
         List<InetAddress> preferred = Arrays.stream(addresses)
                 .filter(address -> address.getClass() == addresses[0].getClass())
                 .toList();
@@ -51,7 +51,7 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
      * Creates the pool. Its queue has no limit, but in practice holds only the pending connection attempts of this
      * JVM's nodes, each of which has a timeout.
      */
-    private static Executor threads() {
+    private static Executor createPool() {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS_MAX,
                 THREADS_MAX,
@@ -60,7 +60,7 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
                 new LinkedBlockingQueue<>(),
                 LibraryThreads.factory("banyan-lookup", true));
         threads.allowCoreThreadTimeOut(true);
-        return LibraryThreads.drainedWithLastNode(threads);
+        return LibraryThreads.endThreadsWithLastNode(threads);
     }
 
     @Override
@@ -71,7 +71,9 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
                 THREADS.execute(() -> {
                     try {
                         found.setSuccess(
-                                anyAddress ? anyOf(InetAddress.getAllByName(host)) : InetAddress.getByName(host));
+                                picksRandomly
+                                        ? pickRandom(InetAddress.getAllByName(host))
+                                        : InetAddress.getByName(host));
                     } catch (UnknownHostException e) {
                         found.setFailure(e);
                     }

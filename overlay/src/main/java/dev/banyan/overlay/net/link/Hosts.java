@@ -12,7 +12,7 @@ public final class Hosts {
     /** The syntax of a host name. As in URIs, underscores are not allowed. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]{1,255}");
 
-    private static final Pattern ZEROS = Pattern.compile("0+(\\.0+)*");
+    private static final Pattern ALL_ZEROS = Pattern.compile("0+(\\.0+)*");
 
     private Hosts() {}
 
@@ -49,11 +49,11 @@ public final class Hosts {
     /** Whether the host is a wildcard address, which stands for all addresses of a machine and cannot be dialled. */
     public static boolean isWildcard(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-        return literal == null ? ZEROS.matcher(host).matches() : literal.isAnyLocalAddress();
+        return literal == null ? ALL_ZEROS.matcher(host).matches() : literal.isAnyLocalAddress();
     }
 
     /** Whether the host is an IP address that is not assigned to any active local interface. False for wildcard and loopback addresses. */
-    public static boolean isAbsent(String host) {
+    public static boolean isUnassignedAddress(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal == null || literal.isAnyLocalAddress() || literal.isLoopbackAddress()) {
             return false;
@@ -66,10 +66,10 @@ public final class Hosts {
         }
     }
 
-    /** Returns advice for the operator if a node cannot listen because its address {@linkplain #isAbsent is not assigned}. */
-    public static Optional<String> absenceAdvice(String host) {
+    /** Returns advice for the operator if a node cannot listen because its address {@linkplain #isUnassignedAddress is not assigned}. */
+    public static Optional<String> unassignedAddressAdvice(String host) {
         return Optional.of(host)
-                .filter(Hosts::isAbsent)
+                .filter(Hosts::isUnassignedAddress)
                 .map(
                         absent -> "this machine does not have the address " + absent
                                 + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");

@@ -102,10 +102,10 @@ public interface Link {
      * extends the failure timeouts accordingly. An interval of 0 restores the pings. The peer must make the same
      * change. Has no effect on links with a protocol version below 5. On the link's event loop only.
      */
-    void pace(long keepAliveNanos);
+    void setKeepAlive(long keepAliveNanos);
 
     /** Counts a message of an unknown type. Such a message may come from a later release, so it is not a protocol violation. */
-    void ignored();
+    void countIgnoredMessage();
 
     /**
      * Closes the link after the frames already sent, and passes the reason to the peer in a BYE frame. The listener is

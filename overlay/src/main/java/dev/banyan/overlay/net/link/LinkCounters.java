@@ -31,7 +31,7 @@ public final class LinkCounters {
     private final LongAdder framesDropped = new LongAdder();
     private final LongAdder ignored = new LongAdder();
     private final AtomicInteger sockets = new AtomicInteger();
-    private final AtomicInteger socketsMax = new AtomicInteger();
+    private final AtomicInteger peakSockets = new AtomicInteger();
     private final AtomicInteger lanLinks = new AtomicInteger();
     private final AtomicInteger otherLinks = new AtomicInteger();
     private final LoopStalls stalls = new LoopStalls();
@@ -66,15 +66,15 @@ public final class LinkCounters {
 
     /** Links that this node ended because the peer broke the protocol. */
     public long protocolErrors() {
-        return endedBy(LinkReason::isPeerAtFault);
+        return countEndsMatching(LinkReason::isPeerAtFault);
     }
 
     /** Connections that ended because one end did not trust the other, or only one end uses TLS. */
     public long distrusted() {
-        return endedBy(LinkReason::isDistrust);
+        return countEndsMatching(LinkReason::isTrustFailure);
     }
 
-    private long endedBy(Predicate<LinkReason> kind) {
+    private long countEndsMatching(Predicate<LinkReason> kind) {
         return ends.entrySet().stream()
                 .filter(end -> kind.test(end.getKey()))
                 .mapToLong(end -> end.getValue().sum())
@@ -92,8 +92,8 @@ public final class LinkCounters {
     }
 
     /** The highest value of {@link #sockets} since the start. */
-    public int socketsMax() {
-        return socketsMax.get();
+    public int peakSockets() {
+        return peakSockets.get();
     }
 
     /** Counts a socket until it is closed. The channel must be registered with an event loop. */
@@ -103,7 +103,7 @@ public final class LinkCounters {
     }
 
     void socketOpened() {
-        socketsMax.accumulateAndGet(sockets.incrementAndGet(), Math::max);
+        peakSockets.accumulateAndGet(sockets.incrementAndGet(), Math::max);
     }
 
     /**
@@ -184,11 +184,11 @@ public final class LinkCounters {
     }
 
     /** The number of evictions from {@link #peers}. The counts of an evicted peer restart at zero if it reconnects. */
-    public long peersForgotten() {
-        return peers.forgotten();
+    public long peersEvicted() {
+        return peers.evictionCount();
     }
 
-    PeerCounters ofPeers() {
+    PeerCounters peerCounters() {
         return peers;
     }
 

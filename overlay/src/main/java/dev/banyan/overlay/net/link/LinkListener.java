@@ -45,7 +45,7 @@ public interface LinkListener {
     default void recovered(Link link) {}
 
     /** A round trip was measured. The sample is positive and unfiltered. */
-    default void rtt(Link link, long sampleNanos) {}
+    default void rttMeasured(Link link, long sampleNanos) {}
 
     /** The link has ended, or could not be opened. */
     void closed(LinkEnd end);

@@ -16,17 +16,17 @@ import java.util.OptionalLong;
  * has sent nothing for {@code ping-after}, and at least once per {@code ping-every}.
  *
  * <p>After a pause of this process (garbage collection, suspension), the peer's bytes are still unread in the kernel.
- * The time by which {@link #due} is called late therefore does not count as the peer's silence.
+ * The time by which {@link #takeDueActions} is called late therefore does not count as the peer's silence.
  *
- * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #path} and
- * {@link #heardElsewhere}.
+ * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #reportCongestion} and
+ * {@link #receivedOnOtherLink}.
  *
  * <p>Times are in nanoseconds of one monotonic clock and never decrease.
  */
 public final class LinkLiveness {
     /** An action that the caller must perform. */
     public enum Action {
-        /** Send a ping that carries the time given to {@link #due}, and report it with {@link #sent}. */
+        /** Send a ping that carries the time given to {@link #takeDueActions}, and report it with {@link #sent}. */
         PING,
         /** Send a pong that carries {@link #UNSOLICITED}, and report it with {@link #sent}. Only on an idle link. */
         KEEP_ALIVE,
@@ -68,12 +68,12 @@ public final class LinkLiveness {
      */
     private static final int QUEUE_FACTOR = 16;
 
-    /** Added to the allowance for congestion by each call of {@link #path} that reports new packet loss. */
-    private static final long LOSS_NANOS = 1_500_000_000;
+    /** Added to the allowance for congestion by each call of {@link #reportCongestion} that reports new packet loss. */
+    private static final long LOSS_ALLOWANCE_NANOS = 1_500_000_000;
 
-    private static final long PATH_INTERVAL_NANOS = 900_000_000;
+    private static final long REPORT_INTERVAL_NANOS = 900_000_000;
 
-    /** The fraction of the allowance for congestion that each call of {@link #path} carries over. */
+    /** The fraction of the allowance for congestion that each call of {@link #reportCongestion} carries over. */
     private static final double CONGESTION_DECAY = 0.93;
 
     private final LivenessSettings settings;
@@ -94,15 +94,15 @@ public final class LinkLiveness {
     private long keepAlives;
 
     /** The time added to the timeouts because the peer sends keep-alives instead of pings. */
-    private long slackNanos;
+    private long idleAllowanceNanos;
 
-    /** The time of the last call of {@link #pace} or {@link #resume}. No ping is due before this time. */
-    private long pacedNanos;
+    /** The time of the last call of {@link #setKeepAlive} or {@link #restartTimers}. No ping is due before this time. */
+    private long timersRestartedNanos;
 
-    private long pathDueNanos;
+    private long nextReportNanos;
     private long lossCount;
     private long congestionNanos;
-    private long heardElsewhereNanos;
+    private long otherLinkReadNanos;
 
     /** Creates the detector of a new link. The handshake counts as received bytes, and a ping is due at once. */
     public LinkLiveness(LivenessSettings settings, long nowNanos) {
@@ -111,9 +111,9 @@ public final class LinkLiveness {
         this.lastReceivedNanos = nowNanos;
         this.lastSentNanos = nowNanos - settings.pingAfterNanos();
         this.lastPingNanos = lastSentNanos;
-        this.pacedNanos = nowNanos;
-        this.pathDueNanos = nowNanos;
-        this.heardElsewhereNanos = nowNanos;
+        this.timersRestartedNanos = nowNanos;
+        this.nextReportNanos = nowNanos;
+        this.otherLinkReadNanos = nowNanos;
     }
 
     /**
@@ -124,17 +124,17 @@ public final class LinkLiveness {
      *     as 0, selects the full rate
      * @param newPhaseNanos any number; links with the same phase send their keep-alives at the same instants
      */
-    public void pace(long nowNanos, long intervalNanos, long newPhaseNanos) {
+    public void setKeepAlive(long nowNanos, long intervalNanos, long newPhaseNanos) {
         keepAliveNanos = intervalNanos > settings.pingAfterNanos() ? intervalNanos : 0;
         phaseNanos = newPhaseNanos;
-        pacedNanos = nowNanos;
+        timersRestartedNanos = nowNanos;
         if (keepAliveNanos > 0) {
-            if (keepAliveNanos - settings.pingAfterNanos() < slackNanos && !suspect) {
+            if (keepAliveNanos - settings.pingAfterNanos() < idleAllowanceNanos && !suspect) {
                 // The timeout is about to shrink. Measure the peer's silence from now, because the silence so far was
                 // acceptable under the longer timeout.
                 received(nowNanos);
             }
-            slackNanos = keepAliveNanos - settings.pingAfterNanos();
+            idleAllowanceNanos = keepAliveNanos - settings.pingAfterNanos();
         }
     }
 
@@ -147,7 +147,7 @@ public final class LinkLiveness {
         if (changed && starved && !suspect) {
             // The timeout is about to shrink. Measure the peer's silence from now, because the silence so far was
             // acceptable under the longer timeout.
-            resume(nowNanos);
+            restartTimers(nowNanos);
         }
         starved = nowStarved;
         return changed;
@@ -163,17 +163,17 @@ public final class LinkLiveness {
     }
 
     /** Whether this end has returned to the full rate, and the peer has not yet answered a ping sent since then. */
-    public boolean isWaking() {
-        return keepAliveNanos == 0 && slackNanos > 0;
+    public boolean isLeavingIdle() {
+        return keepAliveNanos == 0 && idleAllowanceNanos > 0;
     }
 
     /**
-     * Restarts the silence and ping timers. Call this after deliberately skipping {@link #due} for a while because
+     * Restarts the silence and ping timers. Call this after deliberately skipping {@link #takeDueActions} for a while because
      * the peer was known to be alive.
      */
-    public void resume(long nowNanos) {
+    public void restartTimers(long nowNanos) {
         received(nowNanos);
-        pacedNanos = nowNanos;
+        timersRestartedNanos = nowNanos;
     }
 
     /** Records that bytes arrived from the peer, unless a later time has been recorded. */
@@ -183,9 +183,9 @@ public final class LinkLiveness {
         }
     }
 
-    /** Whether the next call of {@link #path} is due. Calls are due about once a second. */
-    boolean isPathDue(long nowNanos) {
-        return nowNanos - pathDueNanos >= 0;
+    /** Whether the next call of {@link #reportCongestion} is due. Calls are due about once a second. */
+    boolean isCongestionReportDue(long nowNanos) {
+        return nowNanos - nextReportNanos >= 0;
     }
 
     /**
@@ -194,21 +194,21 @@ public final class LinkLiveness {
      * @param queueNanos the round-trip time above its minimum
      * @param totalLossCount grows with packet loss in either direction
      */
-    void path(long nowNanos, long queueNanos, long totalLossCount) {
+    void reportCongestion(long nowNanos, long queueNanos, long totalLossCount) {
         long remainingNanos =
-                (long) (CONGESTION_DECAY * congestionNanos) + (totalLossCount > lossCount ? LOSS_NANOS : 0);
+                (long) (CONGESTION_DECAY * congestionNanos) + (totalLossCount > lossCount ? LOSS_ALLOWANCE_NANOS : 0);
         congestionNanos = Math.min(
                 congestionNanosMax(), Math.max(remainingNanos, QUEUE_FACTOR * (queueNanos - HEALTHY_QUEUE_NANOS)));
         lossCount = totalLossCount;
-        pathDueNanos = nowNanos + PATH_INTERVAL_NANOS;
+        nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
     }
 
     /**
      * Records that bytes from the same peer arrived on another link. The peer is therefore alive, and its bytes for
      * this link may be queued behind that traffic. Postpones {@link Action#GIVE_UP}.
      */
-    void heardElsewhere(long atNanos) {
-        heardElsewhereNanos = later(heardElsewhereNanos, atNanos);
+    void receivedOnOtherLink(long atNanos) {
+        otherLinkReadNanos = later(otherLinkReadNanos, atNanos);
     }
 
     /** Records that bytes, such as a ping, were written to the socket. */
@@ -223,7 +223,7 @@ public final class LinkLiveness {
      *     value is ignored
      * @return the round-trip time; empty if the pong yields no sample
      */
-    public OptionalLong ponged(long nowNanos, long pingedNanos) {
+    public OptionalLong onPong(long nowNanos, long pingedNanos) {
         if (pingedNanos == STARVED || pingedNanos == RECOVERED) {
             peerStarved = pingedNanos == STARVED;
             return OptionalLong.empty();
@@ -232,9 +232,9 @@ public final class LinkLiveness {
         if (pingedNanos == UNSOLICITED || sample <= 0 || pingedNanos - lastPingNanos > 0) {
             return OptionalLong.empty();
         }
-        if (isWaking() && pingedNanos - pacedNanos >= 0) {
+        if (isLeavingIdle() && pingedNanos - timersRestartedNanos >= 0) {
             received(nowNanos);
-            slackNanos = 0;
+            idleAllowanceNanos = 0;
         }
         rtt.add(sample);
         return OptionalLong.of(sample);
@@ -250,7 +250,7 @@ public final class LinkLiveness {
     }
 
     /** Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may also be called earlier. */
-    public List<Action> due(long nowNanos) {
+    public List<Action> takeDueActions(long nowNanos) {
         if (dead) {
             return List.of();
         }
@@ -262,7 +262,7 @@ public final class LinkLiveness {
         }
         List<Action> actions = new ArrayList<>(2);
         boolean suspectNow = silence >= suspectAfterNanos();
-        falseAlarms.forget(nowNanos);
+        falseAlarms.resetIfQuiet(nowNanos);
         if (suspectNow != suspect) {
             suspect = suspectNow;
             if (!suspectNow) {
@@ -278,7 +278,7 @@ public final class LinkLiveness {
         return actions;
     }
 
-    /** The time at which {@link #due} next returns an action, unless bytes are received or sent first. */
+    /** The time at which {@link #takeDueActions} next returns an action, unless bytes are received or sent first. */
     public long nextWakeNanos() {
         long silenceDeadline = lastReceivedNanos + (suspect ? deadAfterNanos() : suspectAfterNanos());
         long ping = nextPingNanos();
@@ -298,16 +298,16 @@ public final class LinkLiveness {
     }
 
     private long deadAfterNanos() {
-        long congestedNanos = congestionNanos + Math.max(0, heardElsewhereNanos - lastReceivedNanos);
-        return settings.deadAfterNanos() + allowanceNanos() + Math.min(congestionNanosMax(), congestedNanos);
+        long congestedNanos = congestionNanos + Math.max(0, otherLinkReadNanos - lastReceivedNanos);
+        return settings.deadAfterNanos() + extraTimeoutNanos() + Math.min(congestionNanosMax(), congestedNanos);
     }
 
     private long congestionNanosMax() {
         return CONGESTED_TIMEOUT_FACTOR * settings.deadAfterNanos();
     }
 
-    private long allowanceNanos() {
-        return slackNanos + (starved || peerStarved ? STARVED_TIMEOUT_FACTOR * settings.deadAfterNanos() : 0);
+    private long extraTimeoutNanos() {
+        return idleAllowanceNanos + (starved || peerStarved ? STARVED_TIMEOUT_FACTOR * settings.deadAfterNanos() : 0);
     }
 
     /**
@@ -318,12 +318,12 @@ public final class LinkLiveness {
     private long suspectAfterNanos() {
         long byRoundTrips = rtt.minNanos() * settings.suspectRoundTrips();
         long usual = Math.max(settings.suspectAfterNanos(), byRoundTrips);
-        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + allowanceNanos();
+        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + extraTimeoutNanos();
     }
 
     private long nextPingNanos() {
         if (keepAliveNanos > 0) {
-            long last = later(lastPingNanos, pacedNanos);
+            long last = later(lastPingNanos, timersRestartedNanos);
             if (starved) {
                 return last + STARVED_PING_FACTOR * settings.pingAfterNanos();
             }
@@ -333,7 +333,7 @@ public final class LinkLiveness {
         int factor = starved ? STARVED_PING_FACTOR : 1;
         long idle = lastAny + factor * settings.pingAfterNanos();
         long latest = lastPingNanos + factor * settings.pingEveryNanos();
-        return later(pacedNanos, idle - latest < 0 ? idle : latest);
+        return later(timersRestartedNanos, idle - latest < 0 ? idle : latest);
     }
 
     private static long later(long oneNanos, long otherNanos) {

@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadFactory;
  * time equally between sockets and tasks. On Netty 4.2, {@link PromptLoops} replaces the default loops.
  */
 public final class LinkLoops {
-    private static final boolean NETTY_4_2 = isPresent("io.netty.channel.MultiThreadIoEventLoopGroup");
+    private static final boolean NETTY_4_2 = isClassPresent("io.netty.channel.MultiThreadIoEventLoopGroup");
 
     private LinkLoops() {}
 
@@ -28,8 +28,8 @@ public final class LinkLoops {
         }
     }
 
-    private static final class LoopThreads extends DefaultThreadFactory {
-        LoopThreads(String name) {
+    private static final class LoopThreadFactory extends DefaultThreadFactory {
+        LoopThreadFactory(String name) {
             super(name, true);
         }
 
@@ -41,12 +41,12 @@ public final class LinkLoops {
 
     /** Starts epoll or NIO event loops on daemon threads whose names begin with {@code name}. */
     static EventLoopGroup start(int threads, String name, boolean epoll) {
-        ThreadFactory factory = new LoopThreads(name);
-        return NETTY_4_2 ? PromptLoops.start(threads, factory, epoll) : loopsOf41(threads, factory, epoll);
+        ThreadFactory factory = new LoopThreadFactory(name);
+        return NETTY_4_2 ? PromptLoops.start(threads, factory, epoll) : startOnNetty41(threads, factory, epoll);
     }
 
     @SuppressWarnings("deprecation") // deprecated only in Netty 4.2, where this method is not called
-    private static EventLoopGroup loopsOf41(int threads, ThreadFactory factory, boolean epoll) {
+    private static EventLoopGroup startOnNetty41(int threads, ThreadFactory factory, boolean epoll) {
         // Do not merge these branches into a conditional expression. Newer compilers would then refer to the common
         // superclass of the two types in the class file, and Netty 4.1 does not have that class.
         if (epoll) {
@@ -55,7 +55,7 @@ public final class LinkLoops {
         return new NioEventLoopGroup(threads, factory);
     }
 
-    private static boolean isPresent(String type) {
+    private static boolean isClassPresent(String type) {
         try {
             Class.forName(type, false, LinkLoops.class.getClassLoader());
             return true;

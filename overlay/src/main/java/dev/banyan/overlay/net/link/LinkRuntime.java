@@ -32,7 +32,7 @@ final class LinkRuntime {
     final LongSupplier nanoClock;
 
     /** The send limit that all bulk links share. The traffic of other links reduces the rate left for them. */
-    final Pacer uplink;
+    final Pacer upLimit;
 
     final Pacer downLimit;
     final LinkCounters counters;
@@ -57,10 +57,10 @@ final class LinkRuntime {
     volatile boolean stopping;
     volatile boolean behindNat;
     volatile Optional<String> revocationNotice = Optional.empty();
-    volatile @Nullable SideChannel side;
+    volatile @Nullable SideChannel sideChannel;
     volatile @Nullable EnrolmentPort enrolment;
 
-    LinkRuntime(LinkService.Wiring wiring, Pacer uplink, Pacer downLimit) {
+    LinkRuntime(LinkService.Wiring wiring, Pacer upLimit, Pacer downLimit) {
         this.settings = wiring.settings();
         this.counters = new LinkCounters(settings.countedPeers());
         this.handshakes = new PendingConnections<>(
@@ -71,7 +71,7 @@ final class LinkRuntime {
         this.enrolment = wiring.enrolment().orElse(null);
         this.emulation = wiring.emulation();
         this.nanoClock = wiring.nanoClock();
-        this.uplink = uplink;
+        this.upLimit = upLimit;
         this.downLimit = downLimit;
     }
 
@@ -79,7 +79,7 @@ final class LinkRuntime {
         return starved.getAsBoolean();
     }
 
-    void identify(NodeId self) {
+    void setSelf(NodeId self) {
         identity = new Identity(identity.cluster(), self);
     }
 
@@ -88,12 +88,12 @@ final class LinkRuntime {
         return selfByGroup.getOrDefault(group, identity.node());
     }
 
-    boolean emulated() {
+    boolean isEmulated() {
         return emulation != EmulatedNetwork.NONE;
     }
 
     /** The emulated one-way delay from the named node to this node. */
-    long delayFromNanos(String nodeName) {
+    long emulatedDelayNanos(String nodeName) {
         return emulation.oneWayNanos(nodeName, identity.node().name());
     }
 
@@ -113,8 +113,8 @@ final class LinkRuntime {
     }
 
     /** The emulated duration of the TCP handshake with the named node: one round trip. */
-    long dialNanos(String nodeName) {
-        return emulation.oneWayNanos(identity.node().name(), nodeName) + delayFromNanos(nodeName);
+    long emulatedDialNanos(String nodeName) {
+        return emulation.oneWayNanos(identity.node().name(), nodeName) + emulatedDelayNanos(nodeName);
     }
 
     long now() {
@@ -122,8 +122,8 @@ final class LinkRuntime {
     }
 
     /** Changes the send limit and the receive limit that all bulk links share. May be called from any thread. */
-    void limit(long upBitsPerSecond, long downBitsPerSecond) {
-        uplink.rate(uplinkRate(emulation, identity, upBitsPerSecond));
+    void setRateLimits(long upBitsPerSecond, long downBitsPerSecond) {
+        upLimit.rate(uplinkRate(emulation, identity, upBitsPerSecond));
         downLimit.rate(downBitsPerSecond);
     }
 
@@ -147,9 +147,9 @@ final class LinkRuntime {
         }
     }
 
-    void heardFrom(AcceptStage stage) {
+    void markDataReceived(AcceptStage stage) {
         synchronized (handshakes) {
-            handshakes.heardFrom(stage);
+            handshakes.markDataReceived(stage);
         }
     }
 
@@ -161,7 +161,7 @@ final class LinkRuntime {
     }
 
     /** Reserves one of the {@code max-connections} connection slots; returns false if none is free. */
-    boolean enter() {
+    boolean tryReserveSlot() {
         if (connectionCount.incrementAndGet() <= settings.maxConnections()) {
             return true;
         }
@@ -169,7 +169,7 @@ final class LinkRuntime {
         return false;
     }
 
-    void leave() {
+    void releaseSlot() {
         connectionCount.decrementAndGet();
     }
 
@@ -183,20 +183,20 @@ final class LinkRuntime {
     }
 
     /** Counts a handshake that has reached the wrong machine; see {@link #mayBeMisdirected}. */
-    void misdirected(String peer, LinkReason reason, String detail) {
+    void countMisdirected(String peer, LinkReason reason, String detail) {
         counters.countEnd(reason);
         LOG.debug("link with {}: {}: {}", peer, reason, detail);
     }
 
     /** Counts the end of a link or connection without logging it. */
-    void end(LinkReason reason) {
+    void countQuietEnd(LinkReason reason) {
         counters.countEnd(reason);
     }
 
     /** Counts and logs a fault that ended a link or connection. A fault due to an expected race is logged only at debug level. */
-    void fault(String peer, LinkReason reason, String detail) {
+    void reportFault(String peer, LinkReason reason, String detail) {
         counters.countEnd(reason);
-        if (reason.isRace()) {
+        if (reason.isBenignRace()) {
             LOG.debug("link with {}: {}: {}", peer, reason, detail);
         } else {
             faults.log(now(), peer, reason, detail);

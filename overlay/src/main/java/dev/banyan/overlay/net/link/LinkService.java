@@ -70,7 +70,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
-    private static final long STOP_MILLIS = 5_000;
+    private static final long STOP_TIMEOUT_MILLIS = 5_000;
 
     private final LinkRuntime runtime;
     private final LinkTransport transport;
@@ -83,7 +83,7 @@ public final class LinkService implements AutoCloseable {
         this.runtime = runtime;
         this.transport = transport;
         runtime.tls.ifPresent(
-                tls -> tls.trust().onRestriction(() -> tellConnections(runtime, Connection::trustChanged)));
+                tls -> tls.trust().onTrustReduced(() -> tellConnections(runtime, Connection::trustChanged)));
         this.server = listens ? Optional.of(bind()) : Optional.empty();
     }
 
@@ -132,20 +132,20 @@ public final class LinkService implements AutoCloseable {
     }
 
     /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. */
-    public void limit(long upBitsPerSecond, long downBitsPerSecond) {
+    public void setRateLimits(long upBitsPerSecond, long downBitsPerSecond) {
         if (!stopped.get()) {
-            runtime.limit(upBitsPerSecond, downBitsPerSecond);
+            runtime.setRateLimits(upBitsPerSecond, downBitsPerSecond);
         }
     }
 
     /** The current combined send limit of all bulk links; 0 for no limit. */
     public long upLimitBitsPerSecond() {
-        return runtime.uplink.rate();
+        return runtime.upLimit.rate();
     }
 
     /** Whether the send limit is currently delaying a link. */
     public boolean isUpLimitReached() {
-        return runtime.uplink.isThrottling();
+        return runtime.upLimit.isThrottling();
     }
 
     /** Whether the receive limit is currently pausing a link. */
@@ -164,7 +164,7 @@ public final class LinkService implements AutoCloseable {
      * @param loop an event loop of this service; using the links' own loop avoids hand-offs between threads
      * @param bitsPerSecond the initial rate; 0 for no limit
      */
-    public Pacer pacer(EventLoop loop, long bitsPerSecond) {
+    public Pacer newPacer(EventLoop loop, long bitsPerSecond) {
         return new Pacer(
                 loop,
                 runtime.nanoClock,
@@ -176,7 +176,7 @@ public final class LinkService implements AutoCloseable {
         ListenSettings listen = runtime.settings.listen();
         InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
         ChannelFuture bound = transport
-                .server()
+                .serverBootstrap()
                 .handler(new AcceptThrottle(runtime.counters))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
@@ -192,7 +192,7 @@ public final class LinkService implements AutoCloseable {
                     "cannot listen on " + address + " (banyan.link.host, banyan.link.port): "
                             + bound.cause().getMessage()
                             + "; "
-                            + Hosts.absenceAdvice(address.getHostString())
+                            + Hosts.unassignedAddressAdvice(address.getHostString())
                                     .or(() -> Hosts.privilegeAdvice(address.getPort(), bound.cause()))
                                     .orElse(
                                             "check that the port is free and the address belongs to this machine, or set the"
@@ -207,8 +207,8 @@ public final class LinkService implements AutoCloseable {
      * Replaces the node's identity. Call before the first link opens. An edge node needs this because its identity
      * contains its link port, which may be known only after binding.
      */
-    public void identify(NodeId self) {
-        runtime.identify(self);
+    public void setSelf(NodeId self) {
+        runtime.setSelf(self);
     }
 
     /**
@@ -231,12 +231,12 @@ public final class LinkService implements AutoCloseable {
     }
 
     /** Sets the condition under which this node is starved (short of CPU time). The condition must be cheap and thread-safe. */
-    public void starvedWhile(BooleanSupplier condition) {
+    public void setStarvedCondition(BooleanSupplier condition) {
         runtime.starved = condition;
     }
 
     /** Sets whether this node is behind NAT, where a handshake may reach the wrong machine and is then not logged as a fault. */
-    public void behindNat(boolean value) {
+    public void setBehindNat(boolean value) {
         runtime.behindNat = value;
     }
 
@@ -263,15 +263,15 @@ public final class LinkService implements AutoCloseable {
     }
 
     /** Returns the next of the event loops that carry file transfers, round-robin. */
-    public EventLoop nextLoop() {
+    public EventLoop nextFileLoop() {
         return transport.fileLoops().next();
     }
 
     /**
      * Returns a random one of the event loops that carry file transfers. Use this if several nodes in one JVM share the
-     * loops: every node starts in the same way, so {@link #nextLoop} could give all of them the same loop.
+     * loops: every node starts in the same way, so {@link #nextFileLoop} could give all of them the same loop.
      */
-    public EventLoop anyLoop() {
+    public EventLoop randomFileLoop() {
         List<EventLoop> loops = new ArrayList<>();
         transport.fileLoops().forEach(loop -> loops.add((EventLoop) loop));
         return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
@@ -297,7 +297,7 @@ public final class LinkService implements AutoCloseable {
         }
         runtime.counters.countAccepted();
         LinkSettings settings = runtime.settings;
-        if (!runtime.enter()) {
+        if (!runtime.tryReserveSlot()) {
             reject(channel, LinkReason.TOO_MANY_CONNECTIONS, settings.maxConnections() + " connections");
         } else {
             accept(channel);
@@ -311,14 +311,14 @@ public final class LinkService implements AutoCloseable {
             connection = Connection.accepted(runtime, channel);
         } catch (RuntimeException e) {
             LOG.error("{} cannot accept a connection", runtime.identity.node(), e);
-            runtime.end(LinkReason.INTERNAL_ERROR);
-            runtime.leave();
+            runtime.countQuietEnd(LinkReason.INTERNAL_ERROR);
+            runtime.releaseSlot();
             channel.close();
             return;
         }
         AcceptStage stage = new AcceptStage(runtime, connection);
-        connection.become(stage);
-        runtime.beginHandshake(stage, connection.remote()).ifPresent(AcceptStage::evict);
+        connection.setStage(stage);
+        runtime.beginHandshake(stage, connection.remoteHost()).ifPresent(AcceptStage::evict);
         register(connection);
     }
 
@@ -329,7 +329,7 @@ public final class LinkService implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void reject(Channel channel, LinkReason reason, String limit) {
         String text = runtime.identity.node() + " has reached its limit of " + limit;
-        runtime.fault(Connection.remote(channel), reason, text);
+        runtime.reportFault(Connection.remoteHost(channel), reason, text);
         if (runtime.tls.isPresent()) {
             channel.eventLoop().execute(channel::close);
             return;
@@ -337,7 +337,7 @@ public final class LinkService implements AutoCloseable {
         byte[] refused = HandshakeCodec.encode(
                 new HandshakeCodec.Refused(reason, text, runtime.identity.node(), WireVersions.OWN, List.of()));
         channel.eventLoop()
-                .execute(() -> channel.writeAndFlush(FrameEncoder.whole(channel.alloc(), FrameTypes.REFUSED, refused))
+                .execute(() -> channel.writeAndFlush(FrameEncoder.encode(channel.alloc(), FrameTypes.REFUSED, refused))
                         .addListener(ChannelFutureListener.CLOSE));
     }
 
@@ -353,14 +353,14 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    /** Sets the identity under which the links of a rejoined group are dialled and accepted, until {@link #left}. */
-    public void joinedAs(NodeId self, String group) {
+    /** Sets the identity under which the links of a rejoined group are dialled and accepted, until {@link #removeSelfInGroup}. */
+    public void setSelfInGroup(NodeId self, String group) {
         runtime.selfByGroup.put(group, self);
     }
 
     /** Runs the given protocol on the tree and mail links that open from now on. */
     public void attach(SideChannel channel) {
-        runtime.side = channel;
+        runtime.sideChannel = channel;
     }
 
     /** Returns the certificate revocations that this node enforces against the named node; none without TLS. */
@@ -381,8 +381,8 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    /** Removes the identity set by {@link #joinedAs}, because that incarnation has left the group. */
-    public void left(NodeId self, String group) {
+    /** Removes the identity set by {@link #setSelfInGroup}, because that incarnation has left the group. */
+    public void removeSelfInGroup(NodeId self, String group) {
         runtime.selfByGroup.remove(group, self);
     }
 
@@ -395,7 +395,7 @@ public final class LinkService implements AutoCloseable {
      */
     public void dial(InetSocketAddress address, NodeId peer, String group, LinkKind kind, LinkListener listener) {
         runtime.counters.countDial();
-        EventLoop loop = listener.loop().orElseGet(this::nextLoop);
+        EventLoop loop = listener.loop().orElseGet(this::nextFileLoop);
         NodeId self = runtime.selfIn(group);
         Hello hello = new Hello(
                 WireVersions.OWN.oldest(),
@@ -423,7 +423,7 @@ public final class LinkService implements AutoCloseable {
                     listener,
                     LinkReason.CONNECT_FAILED,
                     "cannot connect to " + peer + ": it is behind emulated NAT");
-        } else if (!runtime.enter()) {
+        } else if (!runtime.tryReserveSlot()) {
             failLater(
                     loop,
                     listener,
@@ -431,14 +431,14 @@ public final class LinkService implements AutoCloseable {
                     "this node has reached its limit of " + runtime.settings.maxConnections()
                             + " connections (banyan.link.max-connections)");
         } else {
-            long delayNanos = runtime.dialNanos(peer.name());
-            Runnable connect = () -> connect(loop, address, new DialStage.Call(hello, listener));
+            long delayNanos = runtime.emulatedDialNanos(peer.name());
+            Runnable connect = () -> connect(loop, address, new DialStage.Request(hello, listener));
             if (delayNanos == 0) {
                 loop.execute(connect);
             } else {
                 loop.schedule(connect, delayNanos, TimeUnit.NANOSECONDS).addListener(done -> {
                     if (done.isCancelled()) {
-                        runtime.leave();
+                        runtime.releaseSlot();
                         fail(listener, LinkReason.ABORTED, "this node has stopped", false);
                     }
                 });
@@ -446,18 +446,20 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    private void connect(EventLoop loop, InetSocketAddress address, DialStage.Call call) {
+    private void connect(EventLoop loop, InetSocketAddress address, DialStage.Request call) {
         if (stopped.get()) {
-            runtime.leave();
+            runtime.releaseSlot();
             fail(call.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
         Optional<HttpProxy> proxy = runtime.settings.proxy().proxyFor(address);
         ChannelFuture dial = transport
-                .client()
+                .clientBootstrap()
                 .clone(loop)
                 .resolver(
-                        call.hello().to().equals(LinkKind.Mail.ANY_NODE) ? HostLookup.ANY_ADDRESS : HostLookup.INSTANCE)
+                        call.hello().to().equals(LinkKind.Mail.ANY_NODE)
+                                ? HostLookup.RANDOM_ADDRESS
+                                : HostLookup.INSTANCE)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -474,24 +476,24 @@ public final class LinkService implements AutoCloseable {
         if (dial.isDone()) {
             // Handle a completed future directly. If no socket could be created, the channel has no event loop, and
             // Netty would start a thread of its own to call a listener.
-            connected(dial, address, proxy, call);
+            onConnectDone(dial, address, proxy, call);
         } else {
-            dial.addListener((ChannelFutureListener) done -> connected(done, address, proxy, call));
+            dial.addListener((ChannelFutureListener) done -> onConnectDone(done, address, proxy, call));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
-    private void connected(
-            ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Call call) {
+    private void onConnectDone(
+            ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Request call) {
         Connection connection = done.channel().pipeline().get(Connection.class);
         if (done.isSuccess() && connection != null && !stopped.get()) {
             DialStage stage = new DialStage(runtime, connection, call);
-            connection.become(stage);
-            stage.sayHello();
+            connection.setStage(stage);
+            stage.sendHello();
             return;
         }
         if (connection == null) {
-            runtime.leave();
+            runtime.releaseSlot();
         } else {
             connection.dialFailed();
         }
@@ -511,7 +513,7 @@ public final class LinkService implements AutoCloseable {
                 "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
                         + (cause == null
                                 ? "this node has stopped"
-                                : proxy.map(via -> ProxyTunnel.describe(via, cause))
+                                : proxy.map(via -> ProxyTunnel.describeFailure(via, cause))
                                         .orElseGet(() -> SocketErrors.describe(cause))),
                 reason == LinkReason.CONNECTION_REFUSED);
     }
@@ -521,7 +523,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     private void fail(LinkListener listener, LinkReason reason, String cause, boolean processGone) {
-        runtime.end(reason);
+        runtime.countQuietEnd(reason);
         listener.closed(LinkEnd.of(reason, cause, processGone));
     }
 
@@ -530,7 +532,7 @@ public final class LinkService implements AutoCloseable {
      * sockets are closed, except on an event loop of this service.
      */
     public void abort() {
-        reset();
+        resetSockets();
         stopThreads();
     }
 
@@ -539,7 +541,7 @@ public final class LinkService implements AutoCloseable {
      * keep running, so that their users can release their resources.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
-    public void reset() {
+    public void resetSockets() {
         if (stopped.compareAndSet(false, true)) {
             runtime.stopping = true;
             server.ifPresent(Channel::close);
@@ -583,7 +585,7 @@ public final class LinkService implements AutoCloseable {
             return;
         }
         try {
-            long millis = STOP_MILLIS + runtime.settings.closeTimeout().toMillis();
+            long millis = STOP_TIMEOUT_MILLIS + runtime.settings.closeTimeout().toMillis();
             if (!latch.await(millis, TimeUnit.MILLISECONDS)) {
                 LOG.warn(
                         "{} connections of {} are still open after {} ms",
@@ -598,9 +600,9 @@ public final class LinkService implements AutoCloseable {
 
     private void stopThreads() {
         runtime.release();
-        transport.stop(STOP_MILLIS);
+        transport.stop(STOP_TIMEOUT_MILLIS);
         if (!transport.isOwnThread()) {
-            transport.awaitStop(2 * STOP_MILLIS);
+            transport.awaitStop(2 * STOP_TIMEOUT_MILLIS);
         }
     }
 }

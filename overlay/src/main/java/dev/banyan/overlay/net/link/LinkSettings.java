@@ -122,9 +122,9 @@ public record LinkSettings(
                 // to 0.1 s on two processors. A longer queue wastes more data when the peer switches to downloading
                 // from another node.
                 section.duration("ahead", Duration.ofMillis(150)),
-                section.bitRate(0, BitRate.HIGHEST, "up-limit"),
+                section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "up-limit"),
                 UP_BURST,
-                section.bitRate(0, BitRate.HIGHEST, "down-limit"),
+                section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "down-limit"),
                 EMULATION_BUFFER_BYTES,
                 LivenessSettings.from(section.section("liveness")),
                 ProxySettings.from(section));
@@ -132,7 +132,7 @@ public record LinkSettings(
 
     /** Whether links use epoll on this machine. Linux-specific socket options are available only with epoll. */
     public boolean usesEpoll() {
-        return transport != Transport.NIO && EpollSupport.OBSTACLE.isEmpty();
+        return transport != Transport.NIO && EpollSupport.UNAVAILABILITY_CAUSE.isEmpty();
     }
 
     /** The maximum payload in bytes of a chunk frame on a bulk link, or of a stream frame on any other link. */
@@ -144,7 +144,7 @@ public record LinkSettings(
     private static Optional<String> congestionControl(Section section) {
         String name = section.text("congestion-control", "bbr");
         if (!name.matches("[a-z0-9_-]{1,15}")) {
-            throw section.bad(
+            throw section.invalid(
                     "congestion-control",
                     "must be system or the name of a TCP algorithm, such as bbr or cubic, was '" + name + "'");
         }
@@ -163,7 +163,8 @@ public record LinkSettings(
             case "nio" -> Transport.NIO;
             case "epoll" -> Transport.EPOLL;
             default ->
-                throw section.bad("transport", "must be auto, nio or epoll, was '" + section.text("transport") + "'");
+                throw section.invalid(
+                        "transport", "must be auto, nio or epoll, was '" + section.text("transport") + "'");
         };
     }
 }

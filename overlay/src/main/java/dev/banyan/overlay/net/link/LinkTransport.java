@@ -96,9 +96,9 @@ final class LinkTransport {
     }
 
     private static boolean epoll(LinkSettings settings) {
-        if (settings.transport() == LinkSettings.Transport.EPOLL && EpollSupport.OBSTACLE.isPresent()) {
+        if (settings.transport() == LinkSettings.Transport.EPOLL && EpollSupport.UNAVAILABILITY_CAUSE.isPresent()) {
             throw new LinkServiceException("banyan.link.transport is epoll, which cannot be loaded on this machine: "
-                    + EpollSupport.OBSTACLE.get()
+                    + EpollSupport.UNAVAILABILITY_CAUSE.get()
                     + "; set it to auto or nio, or on Linux add io.netty:netty-transport-native-epoll");
         }
         return settings.usesEpoll();
@@ -120,7 +120,7 @@ final class LinkTransport {
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1 lacks the new name of RCVBUF_ALLOCATOR
-    ServerBootstrap server() {
+    ServerBootstrap serverBootstrap() {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.links())
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -137,7 +137,7 @@ final class LinkTransport {
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1 lacks the new name of RCVBUF_ALLOCATOR
-    Bootstrap client() {
+    Bootstrap clientBootstrap() {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loops.links())
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)

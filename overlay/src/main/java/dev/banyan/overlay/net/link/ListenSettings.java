@@ -38,23 +38,23 @@ public record ListenSettings(String host, int port, String advertisedHost, int a
         try {
             return Hosts.parse(text);
         } catch (IllegalArgumentException e) {
-            throw section.bad(key, "must be an IP address or a host name, was '" + text + "'");
+            throw section.invalid(key, "must be an IP address or a host name, was '" + text + "'");
         }
     }
 
     private static void refuseWildcard(Section section, String key, String host, String advice) {
         if (Hosts.isWildcard(host)) {
-            throw section.bad(key, "must be an address that other nodes can reach, was '" + host + "'" + advice);
+            throw section.invalid(key, "must be an address that other nodes can reach, was '" + host + "'" + advice);
         }
     }
 
     /** Returns the {@code host:port} that is advertised to peers. */
-    public String advertised(int boundPort) {
+    public String advertisedAddress(int boundPort) {
         return Hosts.withPort(advertisedHost, advertisedPort == 0 ? boundPort : advertisedPort);
     }
 
     /** Returns the configured {@code host:port} to listen on. */
-    public String requested() {
+    public String listenAddress() {
         return Hosts.withPort(host, port);
     }
 }

@@ -49,22 +49,22 @@ public record LivenessSettings(
         Duration suspectAfter = section.positiveDuration("suspect-after", Duration.ofSeconds(1));
         Duration deadAfter = section.positiveDuration("dead-after");
         if (pingEvery.compareTo(pingAfter) < 0) {
-            throw section.bad(
+            throw section.invalid(
                     "ping-every",
-                    "must not be shorter than ping-after (" + Durations.text(pingAfter) + "), was "
-                            + Durations.text(pingEvery));
+                    "must not be shorter than ping-after (" + Durations.format(pingAfter) + "), was "
+                            + Durations.format(pingEvery));
         }
         if (suspectAfter.compareTo(pingAfter) <= 0) {
-            throw section.bad(
+            throw section.invalid(
                     "suspect-after",
-                    "must be longer than ping-after (" + Durations.text(pingAfter) + "), was "
-                            + Durations.text(suspectAfter));
+                    "must be longer than ping-after (" + Durations.format(pingAfter) + "), was "
+                            + Durations.format(suspectAfter));
         }
         if (deadAfter.compareTo(suspectAfter) <= 0) {
-            throw section.bad(
+            throw section.invalid(
                     "dead-after",
-                    "must be longer than suspect-after (" + Durations.text(suspectAfter) + "), was "
-                            + Durations.text(deadAfter));
+                    "must be longer than suspect-after (" + Durations.format(suspectAfter) + "), was "
+                            + Durations.format(deadAfter));
         }
         return new LivenessSettings(
                 pingAfter.toNanos(),

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class LoopStalls {
     /** The shortest delay that counts as a stall. Shorter delays are normal on a busy machine, and harmless. */
-    static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long THRESHOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongAdder count = new LongAdder();
     private final LongAdder nanos = new LongAdder();
@@ -32,8 +32,8 @@ public final class LoopStalls {
     }
 
     /** Reports how late a timer ran (negative if early). Call on the given loop. */
-    void late(EventExecutor loop, long nowNanos, long lateNanos) {
-        if (lateNanos < LEAST_NANOS) {
+    void recordLateness(EventExecutor loop, long nowNanos, long lateNanos) {
+        if (lateNanos < THRESHOLD_NANOS) {
             return;
         }
         Long until = countedUntil.put(loop, nowNanos);

@@ -48,7 +48,7 @@ final class OneWayDelay {
     }
 
     /** Encodes a receipt: the tag, 24 bits of the time in milliseconds, and 32 bits of the byte count. */
-    static long receipt(long arrivedNanos, long totalBytes) {
+    static long encodeReceipt(long arrivedNanos, long totalBytes) {
         long millis = (arrivedNanos / NANOS_PER_MILLI) & ((1L << TIME_BITS) - 1);
         return (RECEIPT_TAG << TAG_SHIFT) | (millis << Integer.SIZE) | Integer.toUnsignedLong((int) totalBytes);
     }
@@ -70,7 +70,7 @@ final class OneWayDelay {
     }
 
     /** Applies a receipt, unless it acknowledges bytes that were never sent or whose {@link Batch} is no longer kept. */
-    void received(long receipt) {
+    void onReceipt(long receipt) {
         long bytes = sentBytes - Integer.toUnsignedLong((int) (sentBytes - receipt));
         while (!batches.isEmpty() && batches.element().toBytes() < bytes) {
             batches.remove();
@@ -86,12 +86,12 @@ final class OneWayDelay {
         long longestMillis =
                 arrivedMillis - (bytes == batch.toBytes() ? batch.toNanos() : batch.fromNanos()) / NANOS_PER_MILLI;
         measuredNanos = batch.toNanos();
-        if (!hasBase || aboveBase(longestMillis) < 0) {
+        if (!hasBase || millisAboveBase(longestMillis) < 0) {
             hasBase = true;
             baseMillis = longestMillis;
             baseMeasuredNanos = measuredNanos;
         }
-        queueNanos = NANOS_PER_MILLI * Math.max(0, aboveBase(arrivedMillis - measuredNanos / NANOS_PER_MILLI));
+        queueNanos = NANOS_PER_MILLI * Math.max(0, millisAboveBase(arrivedMillis - measuredNanos / NANOS_PER_MILLI));
     }
 
     /** The latest queueing delay; 0 without receipts. */
@@ -104,7 +104,7 @@ final class OneWayDelay {
         return measuredNanos;
     }
 
-    private long aboveBase(long delayMillis) {
+    private long millisAboveBase(long delayMillis) {
         long wrapped = delayMillis - baseMillis - (measuredNanos - baseMeasuredNanos) / DRIFT_NANOS;
         return (wrapped << (Long.SIZE - TIME_BITS)) >> (Long.SIZE - TIME_BITS);
     }

@@ -9,8 +9,8 @@ import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.overlay.net.link.handshake.HandshakeException;
 import dev.banyan.overlay.net.link.pacing.Alarm;
-import dev.banyan.overlay.net.link.pacing.DownLimit;
 import dev.banyan.overlay.net.link.pacing.Pacer;
+import dev.banyan.overlay.net.link.pacing.ReceiveLimit;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -42,23 +42,23 @@ final class OpenLink implements Link, Stage {
     private static final int COPY_BYTES = 512;
 
     /** The result of the handshake. */
-    record Terms(NodeId peer, LinkKind kind, String group, int version, boolean dialled) {}
+    record Negotiated(NodeId peer, LinkKind kind, String group, int version, boolean dialled) {}
 
     private final LinkRuntime runtime;
     private final Connection connection;
-    private final Terms terms;
+    private final Negotiated negotiated;
     private final LinkListener listener;
     private final FrameRules rules;
     private final Outbound outbound;
 
     /** Null unless this is a bulk link and the kernel provides {@link TcpInfo} with a count of the sent bytes. */
-    private final @Nullable BulkSocket socket;
+    private final @Nullable BulkSocket bulkSocket;
 
     private final LinkLiveness liveness;
     private final boolean bulk;
 
     /** Null if the node runs no side channel, or if this is neither a tree link nor a mail link. */
-    private final @Nullable SideChannel side;
+    private final @Nullable SideChannel sideChannel;
 
     private final PeerCounters.Counter peerBytes;
     private final long hardLimitBytes;
@@ -69,12 +69,12 @@ final class OpenLink implements Link, Stage {
 
     private volatile boolean ended;
     /** Whether a write has failed. The connection then ends, but only in a later task of the event loop. */
-    private volatile boolean broken;
+    private volatile boolean writeFailed;
 
     /** Whether the link has been full since the last call of {@link LinkListener#drained}. */
     private volatile boolean owesDrained;
 
-    private final Alarm wake;
+    private final Alarm livenessTimer;
 
     /** Whether this link is counted in {@link LinkRuntime#fullRateLinks}. */
     private boolean fullRate;
@@ -85,62 +85,62 @@ final class OpenLink implements Link, Stage {
     /** Intercepts outgoing frames; null except in tests. Set before the listener is notified of the link. */
     private FrameTap.@Nullable Sink tap;
 
-    private OpenLink(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
+    private OpenLink(LinkRuntime runtime, Connection connection, Negotiated negotiated, LinkListener listener) {
         this.runtime = runtime;
         this.connection = connection;
-        this.terms = terms;
+        this.negotiated = negotiated;
         this.listener = listener;
-        this.bulk = terms.kind() instanceof LinkKind.Bulk;
-        boolean hasSide = terms.kind() instanceof LinkKind.Tree || terms.kind() instanceof LinkKind.Mail;
-        this.side = hasSide ? runtime.side : null;
+        this.bulk = negotiated.kind() instanceof LinkKind.Bulk;
+        boolean hasSide = negotiated.kind() instanceof LinkKind.Tree || negotiated.kind() instanceof LinkKind.Mail;
+        this.sideChannel = hasSide ? runtime.sideChannel : null;
         LinkSettings settings = runtime.settings;
-        this.rules = FrameRules.open(terms.kind(), settings);
+        this.rules = FrameRules.open(negotiated.kind(), settings);
         this.outbound = bulk
-                ? Outbound.paced(connection.channel(), this::written, pacers(listener), listener.weight())
-                : Outbound.direct(connection.channel(), this::written);
+                ? Outbound.paced(connection.channel(), this::onWritten, pacers(listener), listener.weight())
+                : Outbound.direct(connection.channel(), this::onWritten);
         if (bulk) {
             connection
                     .channel()
                     .pipeline()
-                    .addFirst(new DownLimit(runtime.downLimit, connection.channel(), listener.weight()));
-            connection.carryFiles();
+                    .addFirst(new ReceiveLimit(runtime.downLimit, connection.channel(), listener.weight()));
+            connection.tuneForLargeFrames();
         }
 
-        if (terms.kind() instanceof LinkKind.Tree) {
+        if (negotiated.kind() instanceof LinkKind.Tree) {
             runtime.counters.countTreeLink(connection.channel(), TcpOptions.isOnLan(connection.channel()));
         }
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
-        this.socket = info == null || info.sentBytes() == 0
+        this.bulkSocket = info == null || info.sentBytes() == 0
                 ? null
-                : new BulkSocket(settings, connection.channel(), info, outbound.isLimited(), this::reportDrained);
-        if (bulk && socket == null) {
-            settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
+                : new BulkSocket(settings, connection.channel(), info, outbound.isLimited(), this::notifyIfDrained);
+        if (bulk && bulkSocket == null) {
+            settings.congestionControl().ifPresent(name -> TcpOptions.setCongestionControl(connection.channel(), name));
         }
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
-        this.wake = new Alarm(connection.loop(), runtime.nanoClock, this::checkLiveness);
-        this.peerBytes = connection.countFor(terms.peer().name());
+        this.livenessTimer = new Alarm(connection.loop(), runtime.nanoClock, this::checkLiveness);
+        this.peerBytes = connection.attributeBytesTo(negotiated.peer().name());
         this.hardLimitBytes = settings.unsentHardLimit() + (long) settings.dataFrameLimit(bulk) + Frame.HEADER_BYTES;
     }
 
     private List<Pacer> pacers(LinkListener linkListener) {
         List<Pacer> pacers = new ArrayList<>(linkListener.pacers());
-        pacers.add(runtime.uplink);
+        pacers.add(runtime.upLimit);
         return pacers;
     }
 
     /** Takes over a connection whose handshake is complete, and notifies the listener. On the event loop. */
-    static void open(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
-        OpenLink link = new OpenLink(runtime, connection, terms, listener);
-        if (terms.kind() instanceof LinkKind.Tree) {
+    static void open(LinkRuntime runtime, Connection connection, Negotiated negotiated, LinkListener listener) {
+        OpenLink link = new OpenLink(runtime, connection, negotiated, listener);
+        if (negotiated.kind() instanceof LinkKind.Tree) {
             runtime.tap().ifPresent(link::installTap);
         }
-        connection.become(link);
+        connection.setStage(link);
         runtime.counters.countOpened();
         runtime.revocationNotice = Optional.empty();
         link.countFullRate(!link.isMail());
-        SideChannel side = link.side;
-        if (side != null) {
-            link.runCallback(() -> side.opened(link));
+        SideChannel sideChannel = link.sideChannel;
+        if (sideChannel != null) {
+            link.runCallback(() -> sideChannel.opened(link));
         }
         link.runCallback(() -> listener.opened(link));
         if (!link.isMail()) {
@@ -169,10 +169,10 @@ final class OpenLink implements Link, Stage {
                 fault(e.reason(), detail);
                 return;
             }
-            runtime.fault(terms.peer().toString(), e.reason(), detail);
-            end(LinkEnd.of(e.reason(), "link with " + terms.peer() + " closed: " + detail, true));
+            runtime.reportFault(negotiated.peer().toString(), e.reason(), detail);
+            end(LinkEnd.of(e.reason(), "link with " + negotiated.peer() + " closed: " + detail, true));
             outbound.discard();
-            connection.drop(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
+            connection.closeWithFrame(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
         }
     }
 
@@ -185,32 +185,32 @@ final class OpenLink implements Link, Stage {
     }
 
     private boolean isMail() {
-        return terms.kind() instanceof LinkKind.Mail;
+        return negotiated.kind() instanceof LinkKind.Mail;
     }
 
     @Override
     public NodeId peer() {
-        return terms.peer();
+        return negotiated.peer();
     }
 
     @Override
     public LinkKind kind() {
-        return terms.kind();
+        return negotiated.kind();
     }
 
     @Override
     public String group() {
-        return terms.group();
+        return negotiated.group();
     }
 
     @Override
     public int version() {
-        return terms.version();
+        return negotiated.version();
     }
 
     @Override
     public boolean dialled() {
-        return terms.dialled();
+        return negotiated.dialled();
     }
 
     @Override
@@ -247,21 +247,21 @@ final class OpenLink implements Link, Stage {
     }
 
     private boolean hasRoom() {
-        return !ended && !broken && unsent.get() < roomBytes();
+        return !ended && !writeFailed && unsent.get() < roomBytes();
     }
 
     private long roomBytes() {
-        return socket == null ? runtime.settings.unsentLimit() : socket.roomBytes();
+        return bulkSocket == null ? runtime.settings.unsentLimit() : bulkSocket.roomBytes();
     }
 
     @Override
     public boolean isPathLimited() {
-        return !ended && (outbound.waitsForPacer() || (socket == null ? !writable() : socket.isPathLimited()));
+        return !ended && (outbound.waitsForPacer() || (bulkSocket == null ? !writable() : bulkSocket.isPathLimited()));
     }
 
     @Override
     public boolean isLossLimited() {
-        return socket != null && socket.isLossLimited();
+        return bulkSocket != null && bulkSocket.isLossLimited();
     }
 
     @Override
@@ -277,7 +277,7 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public String toString() {
-        return terms.kind() + " with " + terms.peer();
+        return negotiated.kind() + " with " + negotiated.peer();
     }
 
     @Override
@@ -293,9 +293,9 @@ final class OpenLink implements Link, Stage {
         int payloadBytes = payload.readableBytes();
         requireAllowed(type, payloadBytes);
         long bytes = (long) Frame.HEADER_BYTES + payloadBytes;
-        if (admit(bytes)) {
+        if (tryReserveUnsent(bytes)) {
             ByteBuf duplicate = payload.retainedDuplicate();
-            connection.onLoop(() -> enqueue(type, duplicate, bytes), () -> drop(List.of(duplicate), bytes));
+            connection.runOnLoop(() -> enqueue(type, duplicate, bytes), () -> drop(List.of(duplicate), bytes));
         }
     }
 
@@ -316,7 +316,7 @@ final class OpenLink implements Link, Stage {
         try {
             requireAllowed(type, payloadBytes);
             requireRoomForHeader(head);
-            admitted = admit(bytes);
+            admitted = tryReserveUnsent(bytes);
         } finally {
             if (!admitted) {
                 head.release();
@@ -325,7 +325,7 @@ final class OpenLink implements Link, Stage {
         }
         if (admitted) {
             int total = payloadBytes;
-            connection.onLoop(() -> enqueue(type, total, head, rest, bytes), () -> {
+            connection.runOnLoop(() -> enqueue(type, total, head, rest, bytes), () -> {
                 head.release();
                 drop(rest, bytes);
             });
@@ -344,7 +344,7 @@ final class OpenLink implements Link, Stage {
     }
 
     private void requireAllowed(int type, int payloadBytes) {
-        int limit = rules.payloadLimit(type);
+        int limit = rules.higherLayerLimit(type);
         if (limit == FrameRules.NOT_ALLOWED || payloadBytes > limit) {
             throw new IllegalArgumentException(
                     "cannot send a frame of type " + type + " with " + payloadBytes + " bytes on " + this
@@ -356,7 +356,7 @@ final class OpenLink implements Link, Stage {
      * Adds a frame's bytes to {@link #unsent}. Returns false instead if the link has ended, or if the unsent bytes would exceed
      * the hard limit. The latter closes the link.
      */
-    private boolean admit(long bytes) {
+    private boolean tryReserveUnsent(long bytes) {
         if (ended) {
             runtime.counters.countFrameDropped();
             return false;
@@ -376,15 +376,15 @@ final class OpenLink implements Link, Stage {
     }
 
     @Override
-    public void pace(long keepAliveNanos) {
+    public void setKeepAlive(long keepAliveNanos) {
         if (!ended) {
             // The phase (time offset) of the keep-alive timer depends only on this node's identity. All links of the
             // node then send their keep-alives at the same instants, while different nodes send at different times.
             long phase = new SplittableRandom(runtime.identity.node().digest()).nextInt();
             liveness.received(connection.lastReadNanos());
-            liveness.pace(runtime.now(), keepAliveNanos, phase);
+            liveness.setKeepAlive(runtime.now(), keepAliveNanos, phase);
             countFullRate(liveness.keepAliveNanos() == 0);
-            wake.at(liveness.nextWakeNanos());
+            livenessTimer.fireBy(liveness.nextWakeNanos());
         }
     }
 
@@ -403,14 +403,14 @@ final class OpenLink implements Link, Stage {
     }
 
     @Override
-    public void ignored() {
+    public void countIgnoredMessage() {
         runtime.counters.countIgnored();
     }
 
     @Override
     public void close(String reason) {
-        connection.onLoop(
-                () -> finish(
+        connection.runOnLoop(
+                () -> closeNormally(
                         LinkReason.CLOSED_HERE,
                         LinkEnd.of(LinkReason.CLOSED_HERE, "closed by this node: " + reason, false),
                         reason),
@@ -420,9 +420,9 @@ final class OpenLink implements Link, Stage {
     @Override
     public void fail(LinkReason reason, String detail) {
         if (reason == LinkReason.VERSION_MISMATCH) {
-            runtime.refusedPeers.add(terms.peer(), detail);
+            runtime.refusedPeers.add(negotiated.peer(), detail);
         }
-        connection.onLoop(() -> fault(reason, detail), () -> {});
+        connection.runOnLoop(() -> fault(reason, detail), () -> {});
     }
 
     @Override
@@ -443,12 +443,12 @@ final class OpenLink implements Link, Stage {
         ByteBufAllocator allocator = connection.channel().alloc();
         int payloadBytes = payload.readableBytes();
         if (payloadBytes <= COPY_BYTES) {
-            ByteBuf whole = FrameEncoder.small(allocator, type, payload);
+            ByteBuf whole = FrameEncoder.copyOf(allocator, type, payload);
             payload.release();
             outbound.write(whole);
         } else {
             if (bulk && payloadBytes > Connection.FILE_WRAP_BYTES) {
-                connection.encryptInBulk();
+                connection.enableBulkEncryption();
             }
             outbound.write(List.of(FrameEncoder.header(allocator, type, payloadBytes), payload));
         }
@@ -461,7 +461,7 @@ final class OpenLink implements Link, Stage {
             drop(rest, bytes);
             return;
         }
-        FrameEncoder.inFront(head, type, payloadBytes);
+        FrameEncoder.prependHeader(head, type, payloadBytes);
         if (rest.isEmpty()) {
             outbound.write(head);
         } else {
@@ -479,27 +479,27 @@ final class OpenLink implements Link, Stage {
         runtime.counters.countFrameDropped();
     }
 
-    private void written(long bytes, boolean sent) {
+    private void onWritten(long bytes, boolean sent) {
         if (sent) {
             runtime.counters.countBytesSent(bulk, bytes);
             peerBytes.countSent(bytes);
-            if (socket != null) {
-                socket.written();
+            if (bulkSocket != null) {
+                bulkSocket.written();
             } else if (!bulk) {
-                runtime.uplink.passed(bytes);
+                runtime.upLimit.chargeUnpaced(bytes);
             }
         } else {
             // Make the link unwritable. Further writes fail at once and so never fill the queue; a sender that writes
             // until the link is full would otherwise never yield the event loop.
-            broken = true;
+            writeFailed = true;
         }
         if (unsent.getAndAdd(-bytes) >= roomBytes()) {
             owesDrained = true;
         }
-        reportDrained();
+        notifyIfDrained();
     }
 
-    private void reportDrained() {
+    private void notifyIfDrained() {
         long left = unsent.get();
         if (left >= roomBytes()) {
             // The send queue's limit can shrink, so the link can become full without a send.
@@ -511,7 +511,7 @@ final class OpenLink implements Link, Stage {
     }
 
     private void sendPingOrPong(int type, long token) {
-        ByteBuf whole = FrameEncoder.ping(connection.channel().alloc(), type, token);
+        ByteBuf whole = FrameEncoder.pingOrPong(connection.channel().alloc(), type, token);
         long total = unsent.addAndGet(whole.readableBytes());
         if (total >= roomBytes()) {
             owesDrained = true;
@@ -524,11 +524,11 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public void socketWritable() {
-        outbound.writable();
+        outbound.onSocketWritable();
     }
 
     @Override
-    public void frame(Frame frame) {
+    public void onFrame(Frame frame) {
         if (ended) {
             frame.release();
             return;
@@ -555,7 +555,7 @@ final class OpenLink implements Link, Stage {
     private void passToSide(Frame frame) {
         byte[] payload = ByteBufUtil.getBytes(frame.payload());
         frame.release();
-        SideChannel channel = side;
+        SideChannel channel = sideChannel;
         if (channel != null) {
             runCallback(() -> channel.received(this, payload));
         }
@@ -564,8 +564,8 @@ final class OpenLink implements Link, Stage {
     private void handleLinkFrame(Frame frame) {
         ByteBuf payload = frame.payload();
         if (frame.type() == FrameTypes.BYE) {
-            String cause = terms.peer() + " closed the link: " + FrameEncoder.byeText(payload);
-            runtime.end(LinkReason.CLOSED_BY_PEER);
+            String cause = negotiated.peer() + " closed the link: " + FrameEncoder.decodeBye(payload);
+            runtime.countQuietEnd(LinkReason.CLOSED_BY_PEER);
             end(LinkEnd.of(LinkReason.CLOSED_BY_PEER, cause, false));
             outbound.discard();
             connection.closeSocket();
@@ -576,16 +576,16 @@ final class OpenLink implements Link, Stage {
         } else if (frame.type() == FrameTypes.PING) {
             sendPingOrPong(FrameTypes.PONG, payload.readLong());
             liveness.sent(runtime.now());
-        } else if (socket != null && OneWayDelay.isReceipt(payload.getLong(payload.readerIndex()))) {
-            socket.received(payload.readLong());
-            reportDrained();
+        } else if (bulkSocket != null && OneWayDelay.isReceipt(payload.getLong(payload.readerIndex()))) {
+            bulkSocket.onReceipt(payload.readLong());
+            notifyIfDrained();
         } else {
-            observePath();
-            liveness.ponged(runtime.now(), payload.readLong()).ifPresent(sample -> {
+            reportCongestion();
+            liveness.onPong(runtime.now(), payload.readLong()).ifPresent(sample -> {
                 rttNanos = liveness.rttNanos().orElse(-1);
-                runCallback(() -> listener.rtt(this, sample));
+                runCallback(() -> listener.rttMeasured(this, sample));
             });
-            countStarvedPeer(!ended && terms.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
+            countStarvedPeer(!ended && negotiated.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
         }
     }
 
@@ -593,10 +593,10 @@ final class OpenLink implements Link, Stage {
      * Reports the path's queueing delay and packet loss to the failure detector. Called only just after a pong has
      * shown that the peer is alive, because retransmissions to a dead peer would be mistaken for congestion.
      */
-    private void observePath() {
-        TcpInfo info = liveness.isPathDue(runtime.now()) ? TcpOptions.info(connection.channel()) : null;
+    private void reportCongestion() {
+        TcpInfo info = liveness.isCongestionReportDue(runtime.now()) ? TcpOptions.info(connection.channel()) : null;
         if (info != null) {
-            liveness.path(runtime.now(), info.queueNanos(), info.isLocal() ? 0 : info.lossCount());
+            liveness.reportCongestion(runtime.now(), info.queueNanos(), info.isLocal() ? 0 : info.lossCount());
         }
     }
 
@@ -605,7 +605,7 @@ final class OpenLink implements Link, Stage {
             return;
         }
         long now = runtime.now();
-        runtime.counters.stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
+        runtime.counters.stalls().recordLateness(connection.loop(), now, now - liveness.nextWakeNanos());
         boolean starved = runtime.isStarved();
         if (liveness.starved(now, starved)) {
             long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
@@ -618,19 +618,19 @@ final class OpenLink implements Link, Stage {
                         ? connection.lastReadNanos()
                         : now);
         if (now - connection.lastReadNanos() >= runtime.settings.liveness().suspectAfterNanos()) {
-            liveness.heardElsewhere(connection.lastReadFromPeerNanos());
+            liveness.receivedOnOtherLink(connection.lastReadFromPeerNanos());
         }
-        for (LinkLiveness.Action action : liveness.due(now)) {
+        for (LinkLiveness.Action action : liveness.takeDueActions(now)) {
             if (!ended) {
                 perform(action, now);
             }
         }
-        if (socket != null && !ended) {
-            socket.nextReceipt().ifPresent(receipt -> sendPingOrPong(FrameTypes.PONG, receipt));
+        if (bulkSocket != null && !ended) {
+            bulkSocket.nextReceipt().ifPresent(receipt -> sendPingOrPong(FrameTypes.PONG, receipt));
         }
-        wake.cancel();
+        livenessTimer.cancel();
         if (!ended) {
-            wake.at(liveness.nextWakeNanos());
+            livenessTimer.fireBy(liveness.nextWakeNanos());
         }
     }
 
@@ -657,17 +657,17 @@ final class OpenLink implements Link, Stage {
     @Override
     public void fault(LinkReason reason, String detail) {
         if (!ended) {
-            runtime.fault(terms.peer().toString(), reason, detail);
+            runtime.reportFault(negotiated.peer().toString(), reason, detail);
             endWithBye(
-                    LinkEnd.of(reason, "link with " + terms.peer() + " closed: " + reason + ": " + detail, false),
+                    LinkEnd.of(reason, "link with " + negotiated.peer() + " closed: " + reason + ": " + detail, false),
                     reason,
                     detail);
         }
     }
 
-    private void finish(LinkReason reason, LinkEnd end, String text) {
+    private void closeNormally(LinkReason reason, LinkEnd end, String text) {
         if (!ended) {
-            runtime.end(reason);
+            runtime.countQuietEnd(reason);
             endWithBye(end, reason, text);
         }
     }
@@ -686,23 +686,23 @@ final class OpenLink implements Link, Stage {
             // delivery is at-most-once.
             outbound.flush();
             outbound.discard();
-            connection.drop(bye);
+            connection.closeWithFrame(bye);
             return;
         }
-        connection.finish(outbound, bye);
+        connection.closeGracefully(outbound, bye);
         if (unresponsive) {
             outbound.discard();
         }
     }
 
     @Override
-    public void ended(Loss loss) {
+    public void onSocketClosed(Loss loss) {
         outbound.discard();
         if (!ended) {
-            runtime.end(LinkReason.CONNECTION_LOST);
+            runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
             end(LinkEnd.of(
                     LinkReason.CONNECTION_LOST,
-                    "link with " + terms.peer() + " lost: " + loss.detail()
+                    "link with " + negotiated.peer() + " lost: " + loss.detail()
                             + (loss.midFrame() ? " (in the middle of a frame)" : ""),
                     loss.reset()));
         }
@@ -712,14 +712,14 @@ final class OpenLink implements Link, Stage {
     public void aborted() {
         outbound.discard();
         if (!ended) {
-            runtime.end(LinkReason.ABORTED);
+            runtime.countQuietEnd(LinkReason.ABORTED);
             end(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 
     @Override
     public void stop() {
-        finish(
+        closeNormally(
                 LinkReason.CLOSED_HERE,
                 LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false),
                 "the node is stopping");
@@ -729,13 +729,13 @@ final class OpenLink implements Link, Stage {
         ended = true;
         countFullRate(false);
         countStarvedPeer(false);
-        if (socket != null) {
-            socket.close();
+        if (bulkSocket != null) {
+            bulkSocket.close();
         }
-        wake.cancel();
+        livenessTimer.cancel();
         try {
-            if (side != null) {
-                side.closed(this);
+            if (sideChannel != null) {
+                sideChannel.closed(this);
             }
             listener.closed(end);
         } catch (RuntimeException e) {

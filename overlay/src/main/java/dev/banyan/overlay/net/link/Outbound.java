@@ -18,21 +18,21 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 abstract class Outbound {
     /** A callback for bytes that the kernel has accepted ({@code sent}), or that were lost with the connection. */
-    interface Written {
+    interface WriteListener {
         void written(long bytes, boolean sent);
     }
 
     private final Channel channel;
-    private final Written written;
+    private final WriteListener written;
     private boolean flushScheduled;
 
-    private Outbound(Channel channel, Written written) {
+    private Outbound(Channel channel, WriteListener written) {
         this.channel = channel;
         this.written = written;
     }
 
     /** Creates a writer without rate limits. */
-    static Outbound direct(Channel channel, Written written) {
+    static Outbound direct(Channel channel, WriteListener written) {
         return new Direct(channel, written);
     }
 
@@ -42,7 +42,7 @@ abstract class Outbound {
      * @param pacers in the order in which they are asked; at least one
      * @param weight see {@link Pacer.Sender#weight}
      */
-    static Outbound paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
+    static Outbound paced(Channel channel, WriteListener written, List<Pacer> pacers, int weight) {
         return new Paced(channel, written, pacers, weight);
     }
 
@@ -63,7 +63,7 @@ abstract class Outbound {
     abstract void whenWritten(Runnable then);
 
     /** Called when the socket becomes writable again. */
-    abstract void writable();
+    abstract void onSocketWritable();
 
     /** Discards the queued buffers and all later writes, and reports them as lost. A direct writer does nothing. */
     abstract void discard();
@@ -111,7 +111,7 @@ abstract class Outbound {
     }
 
     private static final class Direct extends Outbound {
-        Direct(Channel channel, Written written) {
+        Direct(Channel channel, WriteListener written) {
             super(channel, written);
         }
 
@@ -126,14 +126,14 @@ abstract class Outbound {
         }
 
         @Override
-        void writable() {}
+        void onSocketWritable() {}
 
         @Override
         void discard() {}
     }
 
     private static final class Paced extends Outbound {
-        private static final int AHEAD_BYTES = 262_144;
+        private static final int REQUESTED_BYTES_MAX = 262_144;
 
         private final List<PacerClient> clients = new ArrayList<>();
         private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
@@ -143,7 +143,7 @@ abstract class Outbound {
         private long requestedBytes;
         private boolean discarded;
 
-        Paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
+        Paced(Channel channel, WriteListener written, List<Pacer> pacers, int weight) {
             super(channel, written);
             this.weight = weight;
             for (int i = 0; i < pacers.size(); i++) {
@@ -168,7 +168,7 @@ abstract class Outbound {
 
             @Override
             public void granted(int bytes) {
-                ask(index + 1, bytes);
+                requestFromPacer(index + 1, bytes);
             }
 
             @Override
@@ -180,7 +180,7 @@ abstract class Outbound {
         /**
          * Requests the bytes from the first pacer at or after index {@code from} that has a limit. Without such a pacer, sends the bytes.
          */
-        private void ask(int from, int bytes) {
+        private void requestFromPacer(int from, int bytes) {
             for (int index = from; index < clients.size(); index++) {
                 PacerClient client = clients.get(index);
                 if (!discarded && client.pacer.rate() > 0) {
@@ -188,7 +188,7 @@ abstract class Outbound {
                     return;
                 }
             }
-            send(bytes);
+            writeGranted(bytes);
         }
 
         @Override
@@ -222,7 +222,7 @@ abstract class Outbound {
                 }
             }
             if (!discarded) {
-                request();
+                requestQueued();
             }
         }
 
@@ -236,11 +236,11 @@ abstract class Outbound {
         }
 
         @Override
-        void writable() {
-            request();
+        void onSocketWritable() {
+            requestQueued();
         }
 
-        private void send(int bytes) {
+        private void writeGranted(int bytes) {
             requestedBytes -= bytes;
             int left = bytes;
             while (left > 0 && !queue.isEmpty()) {
@@ -258,7 +258,7 @@ abstract class Outbound {
             if (queue.isEmpty()) {
                 runOnEmpty();
             }
-            request();
+            requestQueued();
         }
 
         @Override
@@ -281,16 +281,16 @@ abstract class Outbound {
         }
 
         /**
-         * Requests the queued bytes from the pacers, up to {@link #AHEAD_BYTES} in advance. A pacer serves the waiting
+         * Requests the queued bytes from the pacers, up to {@link #REQUESTED_BYTES_MAX} in advance. A pacer serves the waiting
          * writers in rounds, and may run on another event loop. If this writer waited for each grant before it
          * requested more, its request would arrive too late for the next round, and other writers would get more than
          * their share.
          */
-        private void request() {
-            long more = Math.min(queuedBytes.get(), AHEAD_BYTES) - requestedBytes;
+        private void requestQueued() {
+            long more = Math.min(queuedBytes.get(), REQUESTED_BYTES_MAX) - requestedBytes;
             if (more > 0 && !discarded && channel().isWritable()) {
                 requestedBytes += more;
-                ask(0, (int) more);
+                requestFromPacer(0, (int) more);
             }
         }
     }

@@ -42,7 +42,7 @@ final class PeerCounters {
     /** Peers without a connection, in the order in which they disconnected. */
     private final LinkedHashMap<String, Counter> disconnected = new LinkedHashMap<>();
 
-    private long forgotten;
+    private long evictionCount;
 
     PeerCounters(int peersMax) {
         this.peersMax = peersMax;
@@ -59,7 +59,7 @@ final class PeerCounters {
         }
         connected.put(name, counter);
         counter.connections++;
-        forgetOldest();
+        evictExcess();
         return counter;
     }
 
@@ -69,7 +69,7 @@ final class PeerCounters {
         if (counter.connections == 0) {
             connected.remove(counter.name);
             disconnected.put(counter.name, counter);
-            forgetOldest();
+            evictExcess();
         }
     }
 
@@ -80,16 +80,16 @@ final class PeerCounters {
         return bytes;
     }
 
-    synchronized long forgotten() {
-        return forgotten;
+    synchronized long evictionCount() {
+        return evictionCount;
     }
 
-    private void forgetOldest() {
+    private void evictExcess() {
         var oldest = disconnected.values().iterator();
         while (connected.size() + disconnected.size() > peersMax && oldest.hasNext()) {
             oldest.next();
             oldest.remove();
-            forgotten++;
+            evictionCount++;
         }
     }
 }

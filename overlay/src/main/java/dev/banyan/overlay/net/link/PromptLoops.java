@@ -69,12 +69,12 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
 
         @Override
         protected long delayNanos(long nowNanos) {
-            return maySleep() ? SLEEP_NANOS : super.delayNanos(nowNanos);
+            return isIdleWithoutTimers() ? SLEEP_NANOS : super.delayNanos(nowNanos);
         }
 
         @Override
         protected long deadlineNanos() {
-            return maySleep() ? ticker().nanoTime() + SLEEP_NANOS : super.deadlineNanos();
+            return isIdleWithoutTimers() ? ticker().nanoTime() + SLEEP_NANOS : super.deadlineNanos();
         }
 
         @Override
@@ -82,7 +82,7 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
             return terminated;
         }
 
-        private boolean maySleep() {
+        private boolean isIdleWithoutTimers() {
             return nextScheduledTaskDeadlineNanos() == NO_TIMER && !isShuttingDown();
         }
     }

@@ -42,7 +42,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     private final Channel channel;
 
     /** The promise of the connect operation; null before it starts and after it has completed. */
-    private @Nullable ChannelPromise dial;
+    private @Nullable ChannelPromise connectPromise;
 
     private ProxyTunnel(ConnectExchange exchange, Duration timeout, Channel channel) {
         this.exchange = exchange;
@@ -58,7 +58,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     static void install(Connection connection, ConnectExchange exchange, Duration timeout) {
         ProxyTunnel tunnel = new ProxyTunnel(exchange, timeout, connection.channel());
         connection.channel().pipeline().addFirst(tunnel);
-        connection.become(tunnel.new Waiting());
+        connection.setStage(tunnel.new ConnectingStage());
     }
 
     /** Returns the channel's open tunnel; null if the channel is connected directly, or its tunnel is not open yet. */
@@ -67,8 +67,8 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     }
 
     /** Describes why a connection attempt through the given proxy has failed. */
-    static String describe(HttpProxy proxy, Throwable cause) {
-        Throwable named = cause instanceof ProxyException || cause instanceof Stopped
+    static String describeFailure(HttpProxy proxy, Throwable cause) {
+        Throwable named = cause instanceof ProxyException || cause instanceof NodeStoppedException
                 ? cause
                 : ProxyException.unreachable(proxy, SocketErrors.describe(cause));
         return String.valueOf(named.getMessage());
@@ -77,7 +77,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     @Override
     public void connect(
             ChannelHandlerContext context, SocketAddress proxy, @Nullable SocketAddress local, ChannelPromise promise) {
-        dial = promise;
+        connectPromise = promise;
         context.connect(proxy, local).addListener(connected -> {
             if (!connected.isSuccess()) {
                 fail(connected.cause());
@@ -87,7 +87,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        ChannelPromise pending = dial;
+        ChannelPromise pending = connectPromise;
         if (pending != null) {
             Future<?> timer = context.executor()
                     .schedule(() -> fail(exchange.timedOut(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -100,8 +100,8 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
-            while (dial != null && bytes.isReadable()) {
-                if (exchange.received(bytes.readByte())) {
+            while (connectPromise != null && bytes.isReadable()) {
+                if (exchange.consume(bytes.readByte())) {
                     open(context);
                     if (bytes.isReadable()) {
                         context.fireChannelRead(bytes.retain());
@@ -119,8 +119,8 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     private void open(ChannelHandlerContext context) {
         String target = exchange.authority() + " through the proxy " + exchange.proxy();
         channel.attr(OPENED).set(new Opened(target, exchange.request().length, exchange.responseBytes()));
-        ChannelPromise pending = dial;
-        dial = null;
+        ChannelPromise pending = connectPromise;
+        connectPromise = null;
         if (pending != null) {
             pending.trySuccess();
         }
@@ -139,8 +139,8 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     }
 
     private void fail(Throwable cause) {
-        ChannelPromise pending = dial;
-        dial = null;
+        ChannelPromise pending = connectPromise;
+        connectPromise = null;
         if (pending == null) {
             return;
         }
@@ -152,10 +152,10 @@ final class ProxyTunnel extends ChannelDuplexHandler {
         pending.tryFailure(cause);
     }
 
-    private static final class Stopped extends IOException {
+    private static final class NodeStoppedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        Stopped() {
+        NodeStoppedException() {
             super("this node has stopped");
         }
     }
@@ -165,9 +165,9 @@ final class ProxyTunnel extends ChannelDuplexHandler {
      * connection attempt, so that the node need not wait for the proxy. All other failures are reported through the
      * connect future.
      */
-    private final class Waiting implements Stage {
+    private final class ConnectingStage implements Stage {
         @Override
-        public void frame(Frame frame) {
+        public void onFrame(Frame frame) {
             frame.release();
         }
 
@@ -175,16 +175,16 @@ final class ProxyTunnel extends ChannelDuplexHandler {
         public void fault(LinkReason reason, String detail) {}
 
         @Override
-        public void ended(Loss loss) {}
+        public void onSocketClosed(Loss loss) {}
 
         @Override
         public void aborted() {
-            fail(new Stopped());
+            fail(new NodeStoppedException());
         }
 
         @Override
         public void stop() {
-            fail(new Stopped());
+            fail(new NodeStoppedException());
         }
     }
 }

@@ -16,7 +16,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
     private static final int BYTES_MIN = 2048;
     private static final int FIRST_BYTES = 16_384;
     private static final int BYTES_MAX = 128 << 10;
-    private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final int BULK_BYTES_MAX = 1 << 20;
 
     /** The maximum number of consecutive reads from one socket before the loop serves the others. */
     private static final int READS_PER_TURN = 4;
@@ -31,19 +31,19 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
     @Override
     @SuppressWarnings("deprecation") // the type that Netty's interface returns
     public Handle newHandle() {
-        return new FileReads((ExtendedHandle) super.newHandle());
+        return new BulkHandle((ExtendedHandle) super.newHandle());
     }
 
-    private static final class FileReads extends DelegatingHandle implements ExtendedHandle {
+    private static final class BulkHandle extends DelegatingHandle implements ExtendedHandle {
         private final ExtendedHandle adaptive;
         private @Nullable ChannelConfig config;
 
         /** The buffer size for the next read on a bulk link. Used only if it exceeds {@link #BYTES_MAX}. */
-        private int fileBytes;
+        private int bulkBufferBytes;
 
         private long turnBytes;
 
-        FileReads(ExtendedHandle adaptive) {
+        BulkHandle(ExtendedHandle adaptive) {
             super(adaptive);
             this.adaptive = adaptive;
         }
@@ -59,8 +59,8 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator allocator) {
             // Bulk links use the pool FILES. Test the channel's allocator, because the epoll transport wraps the
             // argument.
-            return fileBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
-                    ? allocator.ioBuffer(fileBytes)
+            return bulkBufferBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
+                    ? allocator.ioBuffer(bulkBufferBytes)
                     : super.allocate(allocator);
         }
 
@@ -74,8 +74,9 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         public void readComplete() {
             // A receive limit pauses reading in proportion to the size of the last read, so keep the reads small.
             boolean paused = config == null || !config.isAutoRead();
-            fileBytes =
-                    paused ? 0 : (int) Math.min(FILE_BYTES_MAX, Math.max(Long.highestOneBit(turnBytes), fileBytes / 2));
+            bulkBufferBytes = paused
+                    ? 0
+                    : (int) Math.min(BULK_BYTES_MAX, Math.max(Long.highestOneBit(turnBytes), bulkBufferBytes / 2));
             super.readComplete();
         }
 

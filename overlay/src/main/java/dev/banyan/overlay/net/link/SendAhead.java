@@ -18,7 +18,7 @@ final class SendAhead {
     private static final long PAUSE_NANOS = 1_000_000_000;
 
     private final long aheadNanos;
-    private final long quickBytes;
+    private final long fastGrowthBytes;
     private long limitBytes = BYTES_MIN;
     private long windowStartNanos;
     private long windowStartBytes;
@@ -26,23 +26,23 @@ final class SendAhead {
     /**
      * Creates a limit that starts at {@link #BYTES_MIN}.
      *
-     * @param aheadNanos the value of {@code banyan.link.ahead}; if it is 0, the limit is fixed at {@code quickBytes}
-     * @param quickBytes the queue size up to which the limit may grow with every call of {@link #acked}. Above this
+     * @param aheadNanos the value of {@code banyan.link.ahead}; if it is 0, the limit is fixed at {@code fastGrowthBytes}
+     * @param fastGrowthBytes the queue size up to which the limit may grow with every call of {@link #acked}. Above this
      *     size, the limit at most doubles in each measurement window.
      */
-    SendAhead(long aheadNanos, long quickBytes, long nowNanos) {
+    SendAhead(long aheadNanos, long fastGrowthBytes, long nowNanos) {
         this.aheadNanos = aheadNanos;
-        this.quickBytes = quickBytes;
+        this.fastGrowthBytes = fastGrowthBytes;
         this.windowStartNanos = nowNanos;
     }
 
-    /** Raises the limit to {@code quickBytes} until the first window has been measured. Use for a link that is probably fast. */
-    void startQuickly() {
-        limitBytes = Math.max(BYTES_MIN, quickBytes);
+    /** Raises the limit to {@code fastGrowthBytes} until the first window has been measured. Use for a link that is probably fast. */
+    void startAtFastGrowthLimit() {
+        limitBytes = Math.max(BYTES_MIN, fastGrowthBytes);
     }
 
     long limitBytes() {
-        return aheadNanos == 0 ? quickBytes : limitBytes;
+        return aheadNanos == 0 ? fastGrowthBytes : limitBytes;
     }
 
     /** Reports the total bytes that the peer has acknowledged. */
@@ -56,6 +56,6 @@ final class SendAhead {
             windowStartNanos = nowNanos;
             windowStartBytes = totalBytes;
         }
-        limitBytes = Math.max(limitBytes, Math.min(wanted, quickBytes));
+        limitBytes = Math.max(limitBytes, Math.min(wanted, fastGrowthBytes));
     }
 }

@@ -6,13 +6,13 @@ import dev.banyan.overlay.net.link.frame.LinkReason;
 /** The handler for a connection's current state: handshake, open or closing. Called on the connection's event loop. */
 interface Stage {
     /** Handles a frame that the current {@code FrameRules} allow. The stage must release it. */
-    void frame(Frame frame);
+    void onFrame(Frame frame);
 
     /** Called when the bytes received from the peer violate the protocol. No further frames follow. */
     void fault(LinkReason reason, String detail);
 
     /** The last call: the socket has closed. Unless the stage has finished or been aborted, the connection was lost. */
-    void ended(Loss loss);
+    void onSocketClosed(Loss loss);
 
     /** This node has aborted the connection. The stage must notify any listener, but sends and logs nothing. */
     void aborted();
@@ -21,7 +21,7 @@ interface Stage {
     void stop();
 
     /** The first bytes have been read from the socket. They may belong to the TLS handshake. */
-    default void firstBytes() {}
+    default void onFirstBytes() {}
 
     /** A certificate has been revoked or a CA is no longer trusted, so the peer's certificate must be checked again. */
     default void trustChanged() {}

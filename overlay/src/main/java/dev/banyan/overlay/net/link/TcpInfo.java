@@ -30,12 +30,12 @@ final class TcpInfo {
 
     /** The smoothed round-trip time. */
     long rttNanos() {
-        return 1000 * unsigned(68);
+        return 1000 * unsignedIntAt(68);
     }
 
     /** The lowest round-trip time of the last few minutes. */
     long minRttNanos() {
-        return 1000 * unsigned(148);
+        return 1000 * unsignedIntAt(148);
     }
 
     /** Whether the lowest round-trip time is under 1 ms, which suggests that the peer is on this host or its LAN. */
@@ -50,17 +50,17 @@ final class TcpInfo {
 
     /** Bytes that the kernel has accepted and not yet sent. */
     long unsentBytes() {
-        return unsigned(144);
+        return unsignedIntAt(144);
     }
 
     /** Segments sent and not yet acknowledged. */
     long unackedSegments() {
-        return unsigned(24);
+        return unsignedIntAt(24);
     }
 
     /** The maximum segment size. */
     long segmentBytes() {
-        return unsigned(16);
+        return unsignedIntAt(16);
     }
 
     /** Total bytes sent, without retransmissions; inaccurate if this host has dropped packets. Requires Linux 4.19. */
@@ -80,7 +80,7 @@ final class TcpInfo {
 
     /** Total bytes acknowledged, with an estimate for selective acknowledgements. */
     long deliveredBytes() {
-        return ackedBytes() + unsigned(28) * segmentBytes();
+        return ackedBytes() + unsignedIntAt(28) * segmentBytes();
     }
 
     /** Total bytes received in order, whether or not this process has read them. */
@@ -90,17 +90,17 @@ final class TcpInfo {
 
     /** Total segments retransmitted or received out of order. */
     long lossCount() {
-        return unsigned(100) + unsigned(224);
+        return unsignedIntAt(100) + unsignedIntAt(224);
     }
 
     /** The time since data was last sent. */
     long sinceSentNanos() {
-        return 1_000_000 * unsigned(44);
+        return 1_000_000 * unsignedIntAt(44);
     }
 
     /** The time since data last arrived. */
     long sinceReceivedNanos() {
-        return 1_000_000 * unsigned(52);
+        return 1_000_000 * unsignedIntAt(52);
     }
 
     /** The total time for which the peer's receive window has delayed data. */
@@ -108,7 +108,7 @@ final class TcpInfo {
         return 1000 * struct.getLong(176);
     }
 
-    private long unsigned(int offset) {
+    private long unsignedIntAt(int offset) {
         return Integer.toUnsignedLong(struct.getInt(offset));
     }
 }

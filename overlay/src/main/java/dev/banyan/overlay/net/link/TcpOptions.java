@@ -47,7 +47,7 @@ final class TcpOptions {
     }
 
     /** Selects a congestion control algorithm, and returns whether the kernel accepted it. */
-    static boolean congestionControl(Channel channel, String name) {
+    static boolean setCongestionControl(Channel channel, String name) {
         return set(
                 channel,
                 CONGESTION,
@@ -55,14 +55,14 @@ final class TcpOptions {
     }
 
     /** Limits the unsent bytes that the kernel accepts. The kernel may exceed the limit by up to 64 KiB. */
-    static void unsentLimit(Channel channel, long bytes) {
+    static void setUnsentLimit(Channel channel, long bytes) {
         if (isOpenEpoll(channel)) {
             set(channel, EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
         }
     }
 
     /** Makes the kernel pace the socket at no more than this rate. A rate above {@link Integer#MAX_VALUE} removes the limit. */
-    static void maxRate(Channel channel, long bytesPerSecond) {
+    static void setMaxRate(Channel channel, long bytesPerSecond) {
         set(channel, PACING, bytesPerSecond > Integer.MAX_VALUE ? -1 : (int) bytesPerSecond);
     }
 

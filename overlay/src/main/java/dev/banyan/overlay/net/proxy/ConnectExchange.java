@@ -62,7 +62,7 @@ public final class ConnectExchange {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The number of bytes that {@link #received} has consumed. */
+    /** The number of bytes that {@link #consume} has consumed. */
     public int responseBytes() {
         return responseBytes;
     }
@@ -73,7 +73,7 @@ public final class ConnectExchange {
      * @return whether the tunnel is open, so that all further bytes are the target's
      * @throws ProxyException if the proxy refuses, or its response is malformed or too long
      */
-    public boolean received(byte next) throws ProxyException {
+    public boolean consume(byte next) throws ProxyException {
         if (++responseBytes > RESPONSE_BYTES_MAX) {
             throw malformed("sent more than " + RESPONSE_BYTES_MAX + " bytes of response headers");
         }
@@ -142,7 +142,7 @@ public final class ConnectExchange {
     public ProxyException timedOut(Duration timeout) {
         return new ProxyException(
                 proxy,
-                "opened no tunnel to " + authority() + " within " + Durations.text(timeout)
+                "opened no tunnel to " + authority() + " within " + Durations.format(timeout)
                         + "; check that it can reach that address",
                 false);
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record HostPatterns(List<String> patterns) {
     private static final Pattern WITH_PORT = Pattern.compile("(?<host>\\[.*]|[^:]*):(?<port>\\d{1,5})");
-    private static final Pattern BLOCK = Pattern.compile("(?<address>[^/]+)(?:/(?<bits>\\d{1,3}))?");
+    private static final Pattern CIDR_BLOCK = Pattern.compile("(?<address>[^/]+)(?:/(?<bits>\\d{1,3}))?");
 
     /** Splits each entry at commas and white space, and converts the patterns to lower case. */
     public HostPatterns {
@@ -48,7 +48,7 @@ public record HostPatterns(List<String> patterns) {
     }
 
     private static boolean contains(String block, String host) {
-        Matcher parts = BLOCK.matcher(block);
+        Matcher parts = CIDR_BLOCK.matcher(block);
         byte[] network = parts.matches() ? NetUtil.createByteArrayFromIpAddressString(parts.group("address")) : null;
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         if (network == null || address == null || network.length != address.length) {

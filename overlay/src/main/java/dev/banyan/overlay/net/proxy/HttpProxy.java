@@ -40,7 +40,7 @@ public record HttpProxy(HttpUrl url) {
     }
 
     /** The URL including the password, in a form that {@link #parse} accepts. */
-    public String secretUrl() {
+    public String urlWithPassword() {
         return "http://" + (url.userInfo().isEmpty() ? "" : url.userInfo() + "@") + url.host() + ":" + url.port();
     }
 

@@ -31,7 +31,7 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
         try {
             return of(url, noProxy);
         } catch (IllegalArgumentException e) {
-            throw link.bad("proxy", String.valueOf(e.getMessage()));
+            throw link.invalid("proxy", String.valueOf(e.getMessage()));
         }
     }
 

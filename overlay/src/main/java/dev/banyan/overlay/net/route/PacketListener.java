@@ -13,5 +13,5 @@ public interface PacketListener {
      *
      * @param head the start of its payload
      */
-    void returned(byte[] head);
+    void undeliverable(byte[] head);
 }

@@ -19,7 +19,7 @@ public final class Router {
     static final int QUEUED_BYTES_MAX = 16 << 20;
 
     /** The number of queued bytes to write whenever a link becomes writable, before live streams can fill the link again. */
-    private static final int TURN_BYTES = 32 << 10;
+    private static final int BATCH_BYTES = 32 << 10;
 
     /** This member's view of the tree. */
     public interface Tree {
@@ -34,7 +34,7 @@ public final class Router {
 
     /** An open tree link. */
     public interface Wire {
-        /** Whether the link has room. If not, the link's owner must call {@link Router#drained} once there is room again. */
+        /** Whether the link has room. If not, the link's owner must call {@link Router#linkWritable} once there is room again. */
         boolean isWritable();
 
         /** Writes a frame, whether or not the link has room. */
@@ -50,7 +50,7 @@ public final class Router {
 
         final ArrayDeque<byte[]> bulk = new ArrayDeque<>(0);
         int queuedBytes;
-        boolean greeted;
+        boolean helloReceived;
 
         Neighbour(NodeId peer, Wire wire) {
 
@@ -72,8 +72,8 @@ public final class Router {
             }
         }
 
-        void writeTurn() {
-            int leftBytes = Math.max(0, queuedBytes - TURN_BYTES);
+        void writeBatch() {
+            int leftBytes = Math.max(0, queuedBytes - BATCH_BYTES);
             while (queuedBytes > leftBytes) {
                 writeNext();
             }
@@ -112,12 +112,12 @@ public final class Router {
     }
 
     /** Writes a few waiting packets, and returns whether {@link #resume} should follow after the other traffic has had its turn. */
-    public boolean drained(int link) {
+    public boolean linkWritable(int link) {
         Neighbour neighbour = neighbours.get(link);
         if (neighbour == null) {
             return false;
         }
-        neighbour.writeTurn();
+        neighbour.writeBatch();
         return neighbour.queuedBytes > 0;
     }
 
@@ -161,7 +161,7 @@ public final class Router {
         }
         NodeId to = packet.to();
         if (packet.kind() == Packet.HELLO) {
-            from.greeted = true;
+            from.helloReceived = true;
         } else if (to != null) {
             routeToMember(packet, to, from);
         } else {
@@ -184,7 +184,7 @@ public final class Router {
             // stale.
             next = neighbour(tree.parent());
         }
-        if (next == null || next == from || !next.greeted) {
+        if (next == null || next == from || !next.helloReceived) {
             returnToSender(packet);
         } else {
             forward(next, packet);
@@ -216,7 +216,7 @@ public final class Router {
         } else if (packet.kind() == Packet.ALONG_PATH) {
             listener.received(new Destination.Path(packet.back()), packet.payload());
         } else {
-            listener.returned(packet.payload());
+            listener.undeliverable(packet.payload());
         }
     }
 

@@ -41,8 +41,8 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
     }
 
     /** Creates an instance and runs a self-test on it, because an application may supply any version of Bouncy Castle. */
-    static FastEcdsa.Curve tested() {
-        KeyPair keys = Certificates.newKeys();
+    static FastEcdsa.Curve createAndTest() {
+        KeyPair keys = Certificates.newKeyPair();
         ECPublicKey key = (ECPublicKey) keys.getPublic();
         BouncyCastleP256 curve = new BouncyCastleP256(key.getParams());
         byte[] statement = {1};
@@ -53,7 +53,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
     }
 
     @Override
-    public boolean contains(ECKey key) {
+    public boolean supports(ECKey key) {
         ECParameterSpec other = key.getParams();
         return other != null
                 && specification.getCurve().equals(other.getCurve())

@@ -52,7 +52,7 @@ public final class CertificateChain {
     }
 
     /** Returns the JDK's name of the signature algorithm for this type of key. */
-    public static String signatureBy(Key key) {
+    public static String signatureAlgorithm(Key key) {
         return switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSession;
  * ways (RFC 5280, 7.2).
  */
 public final class CertificateNames {
-    private static final int DNS = 2;
+    private static final int DNS_NAME_TYPE = 2;
     private static final BoundedCache<X509Certificate, Set<String>> NAMES = new BoundedCache<>();
 
     private CertificateNames() {}
@@ -58,7 +58,7 @@ public final class CertificateNames {
         if (certificate instanceof X509Certificate x509) {
             Collection<List<?>> alternatives = x509.getSubjectAlternativeNames();
             for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
-                if (alternative.get(0).equals(DNS)) {
+                if (alternative.get(0).equals(DNS_NAME_TYPE)) {
                     names.add(withoutTrailingDot(String.valueOf(alternative.get(1))));
                 }
             }

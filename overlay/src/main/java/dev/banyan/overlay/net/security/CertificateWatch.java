@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
  * invalid, the node keeps its certificates. Blocks on file I/O and a TLS self-test. Thread-safe.
  */
 public final class CertificateWatch {
-    /** The interval between calls of {@link #look}. */
-    public static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    /** The interval between calls of {@link #poll}. */
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
-    private static final Duration WARN_EVERY = Duration.ofDays(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private final NodeTls tls;
     private final String node;
@@ -28,11 +28,11 @@ public final class CertificateWatch {
     private SecuritySettings.Files files;
     /** The stamps of the files when they were last read. */
     private FileStamps lastRead;
-    /** The stamps of the files at the last {@link #look}. */
+    /** The stamps of the files at the last {@link #poll}. */
     private FileStamps lastSeen;
 
     private @Nullable Instant lastWarnedAt;
-    private volatile Optional<String> obstacle = Optional.empty();
+    private volatile Optional<String> loadError = Optional.empty();
 
     /**
      * @param security the section {@code banyan.security} from which {@code tls} was created; must have credentials
@@ -49,11 +49,11 @@ public final class CertificateWatch {
     }
 
     /** Polls the files. Reloads changed files only after they are unchanged for one poll, because they may be copied one by one. */
-    public synchronized void look() {
+    public synchronized void poll() {
         FileStamps now = FileStamps.of(files);
         if (!now.equals(lastRead) && now.equals(lastSeen)) {
             try {
-                use(security);
+                load(security);
             } catch (ConfigException e) {
                 LOG.error(
                         "node {} continues to use its previous certificate, valid until {}: the changed"
@@ -73,7 +73,7 @@ public final class CertificateWatch {
      * @param settings must have credentials; may name other files than before
      * @throws ConfigException if the files are invalid; nothing changes then
      */
-    public synchronized void use(Section settings) {
+    public synchronized void load(Section settings) {
         SecuritySettings parsed = SecuritySettings.from(settings);
         SecuritySettings.Files named = parsed.credentials().orElseThrow();
         FileStamps stamps = FileStamps.of(named);
@@ -82,14 +82,14 @@ public final class CertificateWatch {
         } catch (ConfigException e) {
             if (named.equals(files)) {
                 lastRead = stamps; // so that each fault is logged once
-                obstacle = Optional.of(String.valueOf(e.getMessage()));
+                loadError = Optional.of(String.valueOf(e.getMessage()));
             }
             throw e;
         }
         security = settings;
         files = named;
         lastRead = tls.stamps();
-        obstacle = Optional.empty();
+        loadError = Optional.empty();
         lastWarnedAt = null;
         LOG.info(
                 "node {} loaded its certificates, valid until {}; new connections use them",
@@ -98,9 +98,9 @@ public final class CertificateWatch {
         warnOfExpiry();
     }
 
-    /** Reads the same files again at once, as {@link #use} does. */
+    /** Reads the same files again at once, as {@link #load} does. */
     public synchronized void reload() {
-        use(security);
+        load(security);
     }
 
     /** The files in use. */
@@ -112,7 +112,7 @@ public final class CertificateWatch {
     private void warnOfExpiry() {
         Instant now = clock.instant();
         Expiry expiry = tls.expiry();
-        if (!expiry.isNear(now) || (lastWarnedAt != null && now.isBefore(lastWarnedAt.plus(WARN_EVERY)))) {
+        if (!expiry.needsRenewal(now) || (lastWarnedAt != null && now.isBefore(lastWarnedAt.plus(WARNING_INTERVAL)))) {
             return;
         }
         lastWarnedAt = now;
@@ -139,7 +139,7 @@ public final class CertificateWatch {
     }
 
     /** The error that prevents the use of the current files, if any. */
-    public Optional<String> obstacle() {
-        return obstacle;
+    public Optional<String> loadError() {
+        return loadError;
     }
 }

@@ -114,7 +114,7 @@ public final class Certificates {
     }
 
     /** Generates a key pair on the curve P-256, which both TLS providers support. */
-    public static KeyPair newKeys() {
+    public static KeyPair newKeyPair() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -177,7 +177,7 @@ public final class Certificates {
      *
      * @param anchors null for the CAs of the JVM
      */
-    public static X509ExtendedTrustManager trusting(@Nullable List<X509Certificate> anchors)
+    public static X509ExtendedTrustManager trustManager(@Nullable List<X509Certificate> anchors)
             throws CertificateException {
         try {
             KeyStore store = null;

@@ -84,7 +84,7 @@ final class Credentials {
     private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
         requireReadable(security, "key", file);
         try {
-            return PemFile.read(file).keysFrom(own).get(0).key();
+            return PemFile.read(file).keyCandidates(own).get(0).key();
         } catch (IOException e) {
             throw security.unavailable(
                     "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());
@@ -101,7 +101,7 @@ final class Credentials {
      * Whether BoringSSL can use these credentials. BoringSSL neither creates nor accepts Ed25519 signatures. A CA with
      * an Ed25519 key also rules out BoringSSL, because the CA's nodes usually have the same type of key.
      */
-    boolean suitOpenSsl() {
+    boolean areUsableWithOpenSsl() {
         return Stream.concat(Stream.of(chain), Stream.of(trusted))
                 .noneMatch(certificate -> certificate.getPublicKey() instanceof EdECPublicKey);
     }
@@ -114,8 +114,8 @@ final class Credentials {
         return List.of(trusted);
     }
 
-    NodeTls.Ends ends() {
-        return Expiry.ends(List.of(chain), List.of(trusted));
+    NodeTls.Expiries expiries() {
+        return Expiry.expiries(List.of(chain), List.of(trusted));
     }
 
     /** Returns contexts that the caller must release. */
@@ -138,10 +138,11 @@ final class Credentials {
     private TlsContexts nativeContexts(SslProvider provider) {
         SslContext accepting = null;
         try {
-            accepting = common(SslContextBuilder.forServer(key, chain), provider)
+            accepting = withCommonOptions(SslContextBuilder.forServer(key, chain), provider)
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();
-            SslContext dialling = common(SslContextBuilder.forClient().keyManager(key, chain), provider)
+            SslContext dialling = withCommonOptions(
+                            SslContextBuilder.forClient().keyManager(key, chain), provider)
                     .endpointIdentificationAlgorithm(null)
                     .build();
             return new TlsContexts(accepting, dialling);
@@ -152,13 +153,13 @@ final class Credentials {
     }
 
     private ConfigException unusable(Exception cause) {
-        return security.bad(
+        return security.invalid(
                 "key",
                 "cannot be used for TLS with the certificate '" + files.certificate() + "', was '" + files.key() + "': "
-                        + NodeTls.reason(cause));
+                        + NodeTls.rootCauseMessage(cause));
     }
 
-    private SslContextBuilder common(SslContextBuilder builder, SslProvider provider) {
+    private SslContextBuilder withCommonOptions(SslContextBuilder builder, SslProvider provider) {
         return builder.sslProvider(provider)
                 .keyStoreType(KEY_STORE_TYPE)
                 .trustManager(trusted)

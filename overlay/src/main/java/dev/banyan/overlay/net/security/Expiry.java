@@ -18,10 +18,10 @@ import java.util.Optional;
  */
 public record Expiry(String subject, Instant since, Instant at) {
     /** Renewal is due this long before the expiry. */
-    private static final Duration NEAR = Duration.ofDays(30);
+    private static final Duration RENEWAL_LEAD = Duration.ofDays(30);
 
     /** For short-lived certificates, which are renewed automatically, renewal is due only in the last third of the validity. */
-    private static final int NEAR_DIVISOR = 3;
+    private static final int VALIDITY_DIVISOR = 3;
 
     /**
      * Returns the expiry, even if past, of the certificates that {@code banyan.security} configures; empty if there are none.
@@ -31,14 +31,14 @@ public record Expiry(String subject, Instant since, Instant at) {
     public static Optional<Expiry> of(Section security) {
         return SecuritySettings.from(security)
                 .credentials()
-                .map(files -> Credentials.read(security, files).ends().first());
+                .map(files -> Credentials.read(security, files).expiries().first());
     }
 
     /**
      * Returns the expiries of the chain and of its trusted CA. A CA may have been renewed with the same name and key, so its
      * trusted certificate with the latest expiry counts, not any copy in the chain.
      */
-    static NodeTls.Ends ends(List<X509Certificate> chain, List<X509Certificate> trusted) {
+    static NodeTls.Expiries expiries(List<X509Certificate> chain, List<X509Certificate> trusted) {
         Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
         for (int length = 1; ; length++) {
             X509Certificate last = chain.get(length - 1);
@@ -46,7 +46,7 @@ public record Expiry(String subject, Instant since, Instant at) {
                     .filter(ca -> CertificateChain.hasIssued(ca, last))
                     .max(byEnd);
             if (authority.isPresent() || length == chain.size()) {
-                return new NodeTls.Ends(
+                return new NodeTls.Expiries(
                         of(Collections.min(chain.subList(0, length), byEnd)), authority.map(Expiry::of));
             }
         }
@@ -66,8 +66,8 @@ public record Expiry(String subject, Instant since, Instant at) {
     }
 
     /** Whether less than 30 days, and less than a third of the validity, remain. */
-    public boolean isNear(Instant now) {
-        Duration part = Duration.between(since, at).dividedBy(NEAR_DIVISOR);
-        return now.isAfter(at.minus(part.compareTo(NEAR) < 0 ? part : NEAR));
+    public boolean needsRenewal(Instant now) {
+        Duration part = Duration.between(since, at).dividedBy(VALIDITY_DIVISOR);
+        return now.isAfter(at.minus(part.compareTo(RENEWAL_LEAD) < 0 ? part : RENEWAL_LEAD));
     }
 }

@@ -23,7 +23,7 @@ final class FastEcdsa {
     /** An implementation of ECDSA on one curve. Signatures are in DER, as the JDK's are. */
     interface Curve {
         /** Whether the key is on this curve. */
-        boolean contains(ECKey key);
+        boolean supports(ECKey key);
 
         byte[] sign(ECPrivateKey key, byte[] statement);
 
@@ -44,7 +44,7 @@ final class FastEcdsa {
         if (!STARTED.get() && USES.incrementAndGet() > USES_BEFORE_LOADING) {
             load();
         }
-        return LOADED.getNow(Optional.empty()).filter(curve -> curve.contains(elliptic));
+        return LOADED.getNow(Optional.empty()).filter(curve -> curve.supports(elliptic));
     }
 
     /** Starts loading, unless it has started. The result tells whether the implementation is available. */
@@ -58,7 +58,7 @@ final class FastEcdsa {
 
     private static Optional<Curve> create() {
         try {
-            return Optional.of(BouncyCastleP256.tested());
+            return Optional.of(BouncyCastleP256.createAndTest());
         } catch (LinkageError | RuntimeException e) {
             LoggerFactory.getLogger(FastEcdsa.class)
                     .debug("signing with the JDK, because Bouncy Castle is not available: {}", e.toString());

@@ -60,7 +60,7 @@ final class JdkTls {
             keys.init(identity, noPassword);
 
             SSLContext context = SSLContext.getInstance(PROTOCOL);
-            context.init(keys.getKeyManagers(), new TrustManager[] {Certificates.trusting(trusted)}, null);
+            context.init(keys.getKeyManagers(), new TrustManager[] {Certificates.trustManager(trusted)}, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new SSLException("cannot create a TLS context", e);

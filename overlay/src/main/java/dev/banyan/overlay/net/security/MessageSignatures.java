@@ -104,7 +104,7 @@ public final class MessageSignatures {
 
     /** Signs content of this node, whose name is {@code author}. Call only if {@link #canSign}. */
     public Proof sign(Kind kind, String group, String author, byte[] content) {
-        return tls().signer().sign(statement(kind, group, author, content));
+        return tls().signer().sign(bytesToSign(kind, group, author, content));
     }
 
     /** Checks that a node has signed content. Its certificate must be valid now. Call only if {@link #canSign}. */
@@ -116,19 +116,19 @@ public final class MessageSignatures {
     public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof, Instant at) {
         PeerTrust trust = tls().trust();
         if (!CertificateNames.of(proof.signer()).contains(author)
-                || !proof.signs(statement(kind, group, author, content))) {
+                || !proof.isSignatureOf(bytesToSign(kind, group, author, content))) {
             return Verdict.FORGED;
         }
         if (!trust.isAnchored(proof.chain())) {
             return Verdict.UNTRUSTED;
         }
-        if (!trust.covering(proof.signer()).isEmpty()) {
+        if (!trust.revocationsCovering(proof.signer()).isEmpty()) {
             return Verdict.REVOKED;
         }
         return proof.expiry().isBefore(at) ? Verdict.EXPIRED : Verdict.VALID;
     }
 
-    private byte[] statement(Kind kind, String group, String author, byte[] content) {
+    private byte[] bytesToSign(Kind kind, String group, String author, byte[] content) {
         return new FieldWriter()
                 .text(FORMAT)
                 .text(kind.label())
@@ -144,11 +144,11 @@ public final class MessageSignatures {
      *
      * @param what describes the messages in the log, such as "a value of web-1"
      */
-    public void rejected(Kind kind, int count, String what, String reason) {
+    public void recordRejections(Kind kind, int count, String what, String reason) {
         rejections.merge(kind, (long) count, Long::sum);
         boolean isDue;
         synchronized (warnings) {
-            isDue = warnings.computeIfAbsent(kind, any -> new WarningBackoff()).takeDue(System.nanoTime());
+            isDue = warnings.computeIfAbsent(kind, any -> new WarningBackoff()).shouldLog(System.nanoTime());
         }
         if (isDue) {
             LOG.warn("rejected {}: {}", what, reason);

@@ -23,7 +23,7 @@ public record NodeNames(List<String> patterns) {
     }
 
     /** Whether the list has the entry {@code *}, which matches every node. */
-    public boolean containsAll() {
+    public boolean matchesEveryNode() {
         return patterns.contains("*");
     }
 

@@ -27,7 +27,7 @@ public final class NodeTls implements AutoCloseable {
      * @param own the earliest among this node's certificate and its intermediate CAs
      * @param authority the expiry of the trusted CA that issued the chain; empty if no trusted CA did
      */
-    public record Ends(Expiry own, Optional<Expiry> authority) {
+    public record Expiries(Expiry own, Optional<Expiry> authority) {
         Expiry first() {
             return authority.filter(ca -> ca.at().isBefore(own.at())).orElse(own);
         }
@@ -39,7 +39,7 @@ public final class NodeTls implements AutoCloseable {
     // Guarded by this, so that native contexts are not released while a handler is being created from them.
     private VerifiedTls current;
     private boolean closed;
-    private volatile boolean hasControl;
+    private volatile boolean servesControlChannel;
 
     private NodeTls(VerifiedTls first) {
         this.current = first;
@@ -70,7 +70,7 @@ public final class NodeTls implements AutoCloseable {
      * @throws com.typesafe.config.ConfigException if the control channel cannot use them
      */
     void replace(VerifiedTls next) {
-        if (hasControl) {
+        if (servesControlChannel) {
             requireUsableForControl(next);
         }
         VerifiedTls former;
@@ -79,7 +79,7 @@ public final class NodeTls implements AutoCloseable {
             current = closed ? current : next;
         }
         former.links().release();
-        trust.trust(current().credentials().trusted());
+        trust.setTrusted(current().credentials().trusted());
         watchers.forEach(Runnable::run);
     }
 
@@ -109,24 +109,24 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /** Returns the message of a failed handshake's root cause, because the wrapping exceptions say little. */
-    public static String reason(Throwable error) {
+    public static String rootCauseMessage(Throwable error) {
         Throwable cause = ClassUtil.getRootCause(error);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
     /** Creates the handler for an accepted connection, without a handshake timeout. */
-    public synchronized SslHandler accepting(ByteBufAllocator allocator) {
-        return current.links().accept(allocator);
+    public synchronized SslHandler newServerHandler(ByteBufAllocator allocator) {
+        return current.links().newServerHandler(allocator);
     }
 
     /** Creates the handler for a dialled connection, without a handshake timeout. */
-    public synchronized SslHandler dialling(ByteBufAllocator allocator) {
-        return current.links().dial(allocator);
+    public synchronized SslHandler newClientHandler(ByteBufAllocator allocator) {
+        return current.links().newClientHandler(allocator);
     }
 
     /** Returns the engines for the control channel (Pekko remoting), which use the same credentials with the JDK's TLS. */
-    public SSLEngineProvider control() {
-        hasControl = true;
+    public SSLEngineProvider controlEngines() {
+        servesControlChannel = true;
         current().credentials().jdkContexts(); // Reports unusable credentials before the first connection.
         return ControlTls.of(() -> current().credentials().jdkContexts(), trust);
     }
@@ -137,18 +137,17 @@ public final class NodeTls implements AutoCloseable {
      * @param socket connected to that port; closed by this call
      * @return why the two nodes do not accept each other's certificates; empty if they do, or if the handshake fails for another reason
      */
-    public Optional<String> distrust(Socket socket) {
-        return TrustProbe.distrust(
+    public Optional<String> probeTrustFailure(Socket socket) {
+        return TrustProbe.findTrustFailure(
                 ((JdkSslContext) current().credentials().jdkContexts().dialling()).context(),
                 socket,
-                this::foreignAuthority);
+                this::explainUntrustedCa);
     }
 
     /** Returns the explanation and the remedy if a handshake has failed because this node does not trust the CA of the node that it dialled. */
-    public Optional<String> foreignAuthority(Throwable failure) {
-        return ForeignAuthority.isCauseOf(failure)
-                ? Optional.of(
-                        ForeignAuthority.explanation(current().credentials().trustedFile()))
+    public Optional<String> explainUntrustedCa(Throwable failure) {
+        return UntrustedCa.isCauseOf(failure)
+                ? Optional.of(UntrustedCa.explanation(current().credentials().trustedFile()))
                 : Optional.empty();
     }
 
@@ -163,16 +162,16 @@ public final class NodeTls implements AutoCloseable {
 
     /** The earliest expiry of the current credentials. */
     public Expiry expiry() {
-        return ends().first();
+        return expiries().first();
     }
 
     /** The expiry times of the current credentials. */
-    public Ends ends() {
+    public Expiries expiries() {
         return current().ends();
     }
 
     /** The display name of the TLS implementation that links use. */
-    public String library() {
+    public String libraryName() {
         return current().provider() == SslProvider.JDK ? "the JDK" : OpenSsl.versionString();
     }
 

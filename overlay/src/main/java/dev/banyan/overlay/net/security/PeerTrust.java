@@ -37,11 +37,11 @@ public final class PeerTrust {
     }
 
     /** Sets the listener that is called, on any thread, when open connections must be checked again. It must not block. */
-    public void onRestriction(Runnable recheck) {
+    public void onTrustReduced(Runnable recheck) {
         listener = recheck;
     }
 
-    /** Adds a further listener like that of {@link #onRestriction}, and removes it when {@code until} completes. */
+    /** Adds a further listener like that of {@link #onTrustReduced}, and removes it when {@code until} completes. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
         var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
@@ -57,11 +57,11 @@ public final class PeerTrust {
         return authorities.trusted();
     }
 
-    synchronized void trust(List<X509Certificate> next) {
+    synchronized void setTrusted(List<X509Certificate> next) {
         boolean lost = !next.containsAll(authorities.trusted());
         authorities = new Authorities(next, lost || authorities.hasLostAuthority(), new BoundedCache<>());
         if (lost) {
-            notifyRestriction();
+            notifyTrustReduced();
         }
     }
 
@@ -72,10 +72,10 @@ public final class PeerTrust {
                 List.of(revocation),
                 (known, added) ->
                         Stream.concat(known.stream(), added.stream()).distinct().toList());
-        notifyRestriction();
+        notifyTrustReduced();
     }
 
-    private void notifyRestriction() {
+    private void notifyTrustReduced() {
         version.incrementAndGet();
         listener.run();
         watchers.forEach(Runnable::run);
@@ -90,7 +90,7 @@ public final class PeerTrust {
     }
 
     /** The number of node names that have at least one revocation. */
-    public int revocationCount() {
+    public int revokedNameCount() {
         return revocations.size();
     }
 
@@ -100,7 +100,7 @@ public final class PeerTrust {
     }
 
     /** The revocations that apply to a certificate. */
-    public List<Revocation> covering(X509Certificate certificate) {
+    public List<Revocation> revocationsCovering(X509Certificate certificate) {
         return revocations.isEmpty()
                 ? List.of()
                 : CertificateNames.of(certificate).stream()
@@ -115,7 +115,7 @@ public final class PeerTrust {
         if (chain.isEmpty()) {
             return Optional.of(new Refusal(false, "the peer has presented no certificate"));
         }
-        Optional<Refusal> revoked = covering(chain.get(0)).stream()
+        Optional<Refusal> revoked = revocationsCovering(chain.get(0)).stream()
                 .findFirst()
                 .map(revocation -> new Refusal(
                         true,
@@ -131,7 +131,7 @@ public final class PeerTrust {
 
     /** Whether the proof signs these bytes with a certificate from a trusted CA. Checks neither expiry nor revocation. */
     public boolean verifies(Proof proof, byte[] statement) {
-        return proof.signs(statement) && isAnchored(proof.chain());
+        return proof.isSignatureOf(statement) && isAnchored(proof.chain());
     }
 
     /** Whether a chain leads to a trusted CA. Checks neither expiry nor revocation. */

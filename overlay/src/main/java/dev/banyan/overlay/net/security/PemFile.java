@@ -41,7 +41,7 @@ public record PemFile(Path file, List<Block> blocks) {
      */
     record Block(String label, String body) {
         boolean isCertificate() {
-            return CERTIFICATES.contains(label);
+            return CERTIFICATE_LABELS.contains(label);
         }
 
         boolean isKey() {
@@ -60,9 +60,10 @@ public record PemFile(Path file, List<Block> blocks) {
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
     private static final char SEQUENCE = 0x30;
     /** Label of the only block of a binary file. */
-    private static final String BINARY = "binary data";
+    private static final String BINARY_LABEL = "binary data";
 
-    private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", BINARY);
+    private static final Set<String> CERTIFICATE_LABELS =
+            Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", BINARY_LABEL);
 
     /**
      * Reads a PEM file.
@@ -79,7 +80,7 @@ public record PemFile(Path file, List<Block> blocks) {
         }
         if (isBinary(bytes)) {
             return new PemFile(
-                    file, List.of(new Block(BINARY, Base64.getEncoder().encodeToString(bytes))));
+                    file, List.of(new Block(BINARY_LABEL, Base64.getEncoder().encodeToString(bytes))));
         }
         List<Block> blocks = BLOCK.matcher(TextFile.decodeLeniently(bytes))
                 .results()
@@ -123,9 +124,10 @@ public record PemFile(Path file, List<Block> blocks) {
                 }
             } catch (CertificateException | IllegalArgumentException e) {
                 throw new IOException(
-                        block.label().equals(BINARY)
+                        block.label().equals(BINARY_LABEL)
                                 ? binaryFileAdvice()
-                                : "certificate " + (certificates.size() + 1) + " cannot be read: " + NodeTls.reason(e),
+                                : "certificate " + (certificates.size() + 1) + " cannot be read: "
+                                        + NodeTls.rootCauseMessage(e),
                         e);
             }
         }
@@ -162,7 +164,7 @@ public record PemFile(Path file, List<Block> blocks) {
                 .filter(Block::isKey)
                 .findFirst()
                 .orElseThrow(() -> new IOException(
-                        blocks.get(0).label().equals(BINARY)
+                        blocks.get(0).label().equals(BINARY_LABEL)
                                 ? binaryFileAdvice()
                                 : "no private key found, only " + blocks.get(0).label()));
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED")) {
@@ -174,10 +176,10 @@ public record PemFile(Path file, List<Block> blocks) {
                     + " -p -N '' -m PKCS8 -f " + file + ".copy");
         }
         try {
-            return PrivateKeyForm.read(block.label(), block.bytes());
+            return PrivateKeyDer.read(block.label(), block.bytes());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
-                    "the " + block.label() + " cannot be read: " + NodeTls.reason(e)
+                    "the " + block.label() + " cannot be read: " + NodeTls.rootCauseMessage(e)
                             + "; check it with: openssl pkey -noout -in " + file,
                     e);
         }
@@ -193,7 +195,7 @@ public record PemFile(Path file, List<Block> blocks) {
             return new KeyPair(
                     KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(block.bytes())), key());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException("the public key cannot be read: " + NodeTls.reason(e), e);
+            throw new IOException("the public key cannot be read: " + NodeTls.rootCauseMessage(e), e);
         }
     }
 
@@ -203,7 +205,7 @@ public record PemFile(Path file, List<Block> blocks) {
      *
      * @return the views in file order, omitting those before the first key that matches a certificate; all views if no key matches
      */
-    public List<PemFile> keysFrom(List<X509Certificate> certificates) throws IOException {
+    public List<PemFile> keyCandidates(List<X509Certificate> certificates) throws IOException {
         List<PemFile> parts = IntStream.range(0, blocks.size())
                 .filter(index -> blocks.get(index).isKey())
                 .mapToObj(index -> new PemFile(file, blocks.subList(index, blocks.size())))

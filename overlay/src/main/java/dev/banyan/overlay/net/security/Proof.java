@@ -50,7 +50,7 @@ public final class Proof {
     }
 
     /** Whether the signer's key has signed these bytes. Does not check the signer's CA. */
-    public boolean signs(byte[] statement) {
+    public boolean isSignatureOf(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** Writes keys, certificates and related files atomically and durably. Keys are never readable by other users. All methods block. */
 public final class SecretFiles {
-    private static final String PRIVATE = "rw-------";
+    private static final String OWNER_ONLY = "rw-------";
     private static final int PEM_COLUMNS = 64;
 
     private SecretFiles() {}
@@ -53,7 +53,7 @@ public final class SecretFiles {
 
         /** Certificates in PEM. */
         public static Content of(Path file, List<X509Certificate> certificates) {
-            return open(
+            return worldReadable(
                     file,
                     certificates.stream()
                             .map(one -> pem("CERTIFICATE", Certificates.encode(one)))
@@ -62,11 +62,11 @@ public final class SecretFiles {
 
         /** Text that only this user can read. */
         public static Content secret(Path file, String text) {
-            return new Content(file, text, PRIVATE);
+            return new Content(file, text, OWNER_ONLY);
         }
 
         /** Text that all users can read. */
-        public static Content open(Path file, String text) {
+        public static Content worldReadable(Path file, String text) {
             return new Content(file, text, "rw-r--r--");
         }
 
@@ -88,7 +88,7 @@ public final class SecretFiles {
      *
      * @param advice appended to the error message
      */
-    public static void refuseExisting(List<Path> files, String advice) throws IOException {
+    public static void requireAbsent(List<Path> files, String advice) throws IOException {
         for (Path file : files) {
             if (Files.exists(file)) {
                 throw new IOException(file + " already exists; " + advice);
@@ -110,7 +110,7 @@ public final class SecretFiles {
             createDirectory(directory);
             List<AtomicFile.Staged> staged = new ArrayList<>();
             for (Content content : contents) {
-                staged.add(owned(content.file(), content.permissions())
+                staged.add(atomicFile(content.file(), content.permissions())
                         .stage(content.text().getBytes(StandardCharsets.UTF_8)));
             }
             for (AtomicFile.Staged file : staged) {
@@ -125,13 +125,13 @@ public final class SecretFiles {
     public static void createDirectory(Path directory) throws IOException {
         RootAccess.refuseForeignLinks(directory);
         try {
-            owned(directory.toAbsolutePath(), "rwx------").createDirectories();
+            atomicFile(directory.toAbsolutePath(), "rwx------").createDirectories();
         } catch (FileAlreadyExistsException e) {
             throw new IOException(e.getFile() + " is not a directory", e);
         }
     }
 
-    private static AtomicFile owned(Path path, String permissions) {
+    private static AtomicFile atomicFile(Path path, String permissions) {
         return AtomicFile.at(path).withPermissions(permissions).withSetup(RootAccess::inheritOwner);
     }
 

@@ -45,7 +45,7 @@ public record SecuritySettings(Optional<Files> credentials, Library library, boo
         }
         for (String key : keys) {
             if (section.optionalPath(key).isEmpty()) {
-                throw section.bad(
+                throw section.invalid(
                         key,
                         "must be a PEM file if any of certificate, key and trusted is set, was ''; set all"
                                 + " three, or none to disable TLS");
@@ -60,7 +60,7 @@ public record SecuritySettings(Optional<Files> credentials, Library library, boo
             case "jdk" -> Library.JDK;
             case "openssl" -> Library.OPENSSL;
             default ->
-                throw section.bad(
+                throw section.invalid(
                         "tls-library", "must be auto, jdk or openssl, was '" + section.text("tls-library") + "'");
         };
     }

@@ -28,7 +28,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         List<X509Certificate> certificates = PemFile.readCertificates(certificateFile);
         PrivateKey key;
         try {
-            key = PemFile.read(keyFile).keysFrom(certificates).get(0).key();
+            key = PemFile.read(keyFile).keyCandidates(certificates).get(0).key();
         } catch (IOException e) {
             throw new IOException("cannot use the key " + keyFile + ": " + SecretFiles.reason(e), e);
         }
@@ -44,7 +44,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
      *
      * @return completes with false if Bouncy Castle is not on the class path
      */
-    public static CompletionStage<Boolean> accelerate() {
+    public static CompletionStage<Boolean> preloadFastEcdsa() {
         return FastEcdsa.load();
     }
 
@@ -65,7 +65,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
             return fast.get().sign(elliptic, statement);
         }
         try {
-            Signature signature = Signature.getInstance(CertificateChain.signatureBy(key));
+            Signature signature = Signature.getInstance(CertificateChain.signatureAlgorithm(key));
             signature.initSign(key);
             signature.update(statement);
             return signature.sign();
@@ -81,7 +81,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
             return fast.get().verifies(elliptic, statement, signed);
         }
         try {
-            Signature signature = Signature.getInstance(CertificateChain.signatureBy(key));
+            Signature signature = Signature.getInstance(CertificateChain.signatureAlgorithm(key));
             signature.initVerify(key);
             signature.update(statement);
             return signature.verify(signed);

@@ -7,11 +7,11 @@ import io.netty.util.ReferenceCountUtil;
 
 /** The contexts of one TLS implementation, for accepted and for dialled connections. */
 record TlsContexts(SslContext accepting, SslContext dialling) {
-    SslHandler accept(ByteBufAllocator allocator) {
+    SslHandler newServerHandler(ByteBufAllocator allocator) {
         return withoutTimeout(accepting.newHandler(allocator));
     }
 
-    SslHandler dial(ByteBufAllocator allocator) {
+    SslHandler newClientHandler(ByteBufAllocator allocator) {
         return withoutTimeout(dialling.newHandler(allocator));
     }
 

@@ -13,34 +13,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class TlsSelfTest {
     /** The maximum number of exchanges between the two ends. Generous, because a large certificate chain may need several. */
-    private static final int TURNS_MAX = 100;
+    private static final int EXCHANGES_MAX = 100;
 
     private TlsSelfTest() {}
 
     static void run(Section security, SecuritySettings.Files files, TlsContexts tls, String node) {
-        SslHandler dialling = tls.dial(ByteBufAllocator.DEFAULT);
-        Throwable failure = failure(tls.accept(ByteBufAllocator.DEFAULT), dialling);
+        SslHandler dialling = tls.newClientHandler(ByteBufAllocator.DEFAULT);
+        Throwable failure = failure(tls.newServerHandler(ByteBufAllocator.DEFAULT), dialling);
         if (failure != null) {
             throw security.unavailable(
                     "certificate",
-                    "would be rejected by other nodes: " + NodeTls.reason(failure) + "; '" + files.certificate()
+                    "would be rejected by other nodes: " + NodeTls.rootCauseMessage(failure) + "; '"
+                            + files.certificate()
                             + "' must be currently valid, match the key '" + files.key()
                             + "', allow server and client authentication, and be issued by a CA in '" + files.trusted()
                             + "'");
         }
         Set<String> names = CertificateNames.ofPeer(dialling.engine().getSession());
         if (!names.contains(node)) {
-            throw security.bad(
+            throw security.invalid(
                     "certificate",
                     "must name this node, '" + node + "', but '" + files.certificate() + "' names " + names + "; "
-                            + qualified(names, node)
+                            + findQualifiedName(names, node)
                                     .map(name -> "set banyan.name = \"" + name + "\", or ")
-                                    .orElse("") + "issue a certificate with the subject alternative name DNS:" + node);
+                                    .orElse("")
+                            + "issue a certificate with the subject alternative name DNS:" + node);
         }
     }
 
     /** Finds a fully qualified name of the node. Such a name does not prove the short name, which other domains may use too. */
-    private static Optional<String> qualified(Set<String> names, String node) {
+    private static Optional<String> findQualifiedName(Set<String> names, String node) {
         return names.stream()
                 .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))
                 .findFirst();
@@ -61,9 +63,9 @@ final class TlsSelfTest {
     private static @Nullable Throwable exchange(
             EmbeddedChannel server, EmbeddedChannel client, SslHandler accepting, SslHandler dialling) {
         try {
-            for (int turn = 0; turn < TURNS_MAX; turn++) {
-                boolean sent = pass(client, server);
-                boolean answered = pass(server, client);
+            for (int turn = 0; turn < EXCHANGES_MAX; turn++) {
+                boolean sent = transferBytes(client, server);
+                boolean answered = transferBytes(server, client);
                 boolean moved = sent || answered;
                 if (!moved
                         && accepting.handshakeFuture().isDone()
@@ -78,7 +80,7 @@ final class TlsSelfTest {
         return failure == null ? dialling.handshakeFuture().cause() : failure;
     }
 
-    private static boolean pass(EmbeddedChannel from, EmbeddedChannel to) {
+    private static boolean transferBytes(EmbeddedChannel from, EmbeddedChannel to) {
         from.runPendingTasks();
         boolean moved = false;
         for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {

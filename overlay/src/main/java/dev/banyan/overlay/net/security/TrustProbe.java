@@ -17,8 +17,8 @@ final class TrustProbe {
 
     private TrustProbe() {}
 
-    static Optional<String> distrust(
-            SSLContext own, Socket connected, Function<Throwable, Optional<String>> foreignAuthority) {
+    static Optional<String> findTrustFailure(
+            SSLContext own, Socket connected, Function<Throwable, Optional<String>> explainUntrustedCa) {
         boolean trusted = false;
         try (connected;
                 SSLSocket socket =
@@ -32,14 +32,14 @@ final class TrustProbe {
             if (trusted) {
                 return Optional.of(REJECTED);
             }
-            Optional<String> foreign = foreignAuthority.apply(e);
+            Optional<String> foreign = explainUntrustedCa.apply(e);
             if (foreign.isPresent()) {
                 return foreign;
             }
             return e.getCause() instanceof CertificateException
                     ? Optional.of(
                             "its certificate has expired or was issued by a CA that is not in banyan.security.trusted here ("
-                                    + NodeTls.reason(e) + ")")
+                                    + NodeTls.rootCauseMessage(e) + ")")
                     : Optional.empty();
         } catch (SocketException e) {
             // The server resets the connection if this node's certificate is valid, but revoked or restricted to the

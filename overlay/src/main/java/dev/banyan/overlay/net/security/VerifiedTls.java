@@ -13,7 +13,7 @@ import io.netty.handler.ssl.SslProvider;
  * @param stamps the stamps of the files, taken before they were read
  */
 record VerifiedTls(
-        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps stamps) {
+        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Expiries ends, FileStamps stamps) {
     /**
      * Reads and tests the credentials. The test also warms up the JVM, whose first handshake takes about a second.
      *
@@ -27,7 +27,7 @@ record VerifiedTls(
         TlsContexts links = credentials.contexts(provider);
         try {
             TlsSelfTest.run(security, files, links, node);
-            return new VerifiedTls(provider, links, credentials, credentials.ends(), stamps);
+            return new VerifiedTls(provider, links, credentials, credentials.expiries(), stamps);
         } catch (RuntimeException e) {
             links.release();
             throw e;
@@ -42,17 +42,17 @@ record VerifiedTls(
         }
         if (library == SecuritySettings.Library.OPENSSL) {
             if (!OpenSsl.isAvailable()) {
-                throw security.bad(
+                throw security.invalid(
                         "tls-library",
                         "is openssl, which cannot be loaded on this machine: " + OpenSsl.unavailabilityCause()
                                 + "; set it to auto or jdk, or add io.netty:netty-tcnative-boringssl-static");
             }
-            if (!credentials.suitOpenSsl()) {
-                throw security.bad(
+            if (!credentials.areUsableWithOpenSsl()) {
+                throw security.invalid(
                         "tls-library", "is openssl, which does not support Ed25519 keys; set it to auto or jdk");
             }
         }
-        return library != SecuritySettings.Library.JDK && OpenSsl.isAvailable() && credentials.suitOpenSsl()
+        return library != SecuritySettings.Library.JDK && OpenSsl.isAvailable() && credentials.areUsableWithOpenSsl()
                 ? SslProvider.OPENSSL_REFCNT
                 : SslProvider.JDK;
     }

@@ -58,7 +58,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         }
         String user = server.group("user");
         String path = parts.group("path");
-        return withRawTarget(
+        return ofUnencodedTarget(
                 scheme,
                 user == null ? "" : PercentEncoding.encode(user, "@[]"),
                 host.get(),
@@ -68,18 +68,18 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
     }
 
     /** As {@link #parse}, but faster if the text names the same server as this URL, because the host is not validated again. */
-    public HttpUrl parseSibling(String text) {
+    public HttpUrl parseLikelySameServer(String text) {
         String server = server();
         if (!text.startsWith(server) || !text.startsWith("/", server.length())) {
             return parse(text);
         }
         String target = text.strip().substring(server.length()).split("#", 2)[0];
         String[] parts = target.split("\\?", 2);
-        return withRawTarget(
+        return ofUnencodedTarget(
                 scheme, "", host, port, parts[0], parts.length == 1 ? Optional.empty() : Optional.of(parts[1]));
     }
 
-    private static HttpUrl withRawTarget(
+    private static HttpUrl ofUnencodedTarget(
             String scheme, String userInfo, String host, int port, String path, Optional<String> query) {
         return new HttpUrl(
                 scheme,
@@ -142,12 +142,15 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
     public HttpUrl resolve(String location) {
         Matcher parts = split(location.strip());
         String authority = parts.group("authority");
-        String target = PercentEncoding.encodeBytes(parts.group("path"));
-        Optional<String> targetQuery = Optional.ofNullable(parts.group("query")).map(PercentEncoding::encodeBytes);
+        String target = PercentEncoding.encodeHeaderValue(parts.group("path"));
+        Optional<String> targetQuery =
+                Optional.ofNullable(parts.group("query")).map(PercentEncoding::encodeHeaderValue);
         String server;
         if (parts.group("scheme") != null || authority != null) {
             server = (parts.group("scheme") == null ? scheme : parts.group("scheme")) + "://"
-                    + (authority == null ? "" : PercentEncoding.decode(PercentEncoding.encodeBytes(authority), true));
+                    + (authority == null
+                            ? ""
+                            : PercentEncoding.decode(PercentEncoding.encodeHeaderValue(authority), true));
         } else {
             server = server();
             if (target.isEmpty()) {

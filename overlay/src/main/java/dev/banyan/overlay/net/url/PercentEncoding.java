@@ -8,7 +8,7 @@ import java.util.HexFormat;
 public final class PercentEncoding {
     private static final String FORBIDDEN = "\"<>\\^`{|}";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
-    private static final int DELETE = 0x7f;
+    private static final int ASCII_DEL = 0x7f;
 
     private PercentEncoding() {}
 
@@ -18,7 +18,7 @@ public final class PercentEncoding {
     }
 
     /** Percent-encodes spaces, control characters, stray percent signs and non-ASCII bytes in a header value decoded as ISO-8859-1. */
-    static String encodeBytes(String header) {
+    static String encodeHeaderValue(String header) {
         return encode(header.getBytes(StandardCharsets.ISO_8859_1), "");
     }
 
@@ -27,7 +27,7 @@ public final class PercentEncoding {
         for (int i = 0; i < bytes.length; i++) {
             int value = bytes[i] & 0xff;
             boolean isStrayPercent = value == '%' && !isEscape(bytes, i);
-            if (value <= ' ' || value >= DELETE || isStrayPercent || forbidden.indexOf(value) >= 0) {
+            if (value <= ' ' || value >= ASCII_DEL || isStrayPercent || forbidden.indexOf(value) >= 0) {
                 encoded.append('%').append(HEX.toHexDigits(bytes[i]));
             } else {
                 encoded.append((char) value);
@@ -49,7 +49,7 @@ public final class PercentEncoding {
             int value = bytes[i] == '%' && isEscape(bytes, i)
                     ? HexFormat.fromHexDigit(bytes[i + 1]) * 16 + HexFormat.fromHexDigit(bytes[i + 2])
                     : -1;
-            boolean decodes = value > (keepAscii ? DELETE : -1);
+            boolean decodes = value > (keepAscii ? ASCII_DEL : -1);
             decoded.write(decodes ? value : bytes[i]);
             i += decodes ? 3 : 1;
         }

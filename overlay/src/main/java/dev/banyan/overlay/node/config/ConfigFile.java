@@ -35,10 +35,11 @@ public final class ConfigFile {
     private static final int INCLUDE_DEPTH_MAX = 50;
 
     /** The parser's advice on quoting, which assumes knowledge of the grammar and is longer than the error. */
-    private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
+    private static final Pattern QUOTING_ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
 
     /** A drive letter that is not quoted, or whose backslash is not doubled. */
-    private static final Pattern DRIVE = Pattern.compile("[=\\[,]\\s*[A-Za-z]:[\\\\/]|\"[A-Za-z]:\\\\[^\\\\]");
+    private static final Pattern BAD_WINDOWS_PATH =
+            Pattern.compile("[=\\[,]\\s*[A-Za-z]:[\\\\/]|\"[A-Za-z]:\\\\[^\\\\]");
 
     private ConfigFile() {}
 
@@ -100,9 +101,9 @@ public final class ConfigFile {
                 what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
         boolean isAtWindowsPath = origin != null
                 && origin.lineNumber() > 0
-                && text.lines().skip(origin.lineNumber() - 1).limit(1).anyMatch(DRIVE.asPredicate());
+                && text.lines().skip(origin.lineNumber() - 1).limit(1).anyMatch(BAD_WINDOWS_PATH.asPredicate());
         return where + ": syntax error: "
-                + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
+                + QUOTING_ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
                 + (isAtWindowsPath ? "; " + Section.WINDOWS_PATH_ADVICE : "");
     }
 

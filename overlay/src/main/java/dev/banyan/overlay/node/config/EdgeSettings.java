@@ -26,21 +26,21 @@ public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) 
     static EdgeSettings from(Section banyan) {
         String role = banyan.text("role");
         if (!role.equals("core") && !role.equals("edge")) {
-            throw banyan.bad("role", "must be core or edge, was '" + role + "'");
+            throw banyan.invalid("role", "must be core or edge, was '" + role + "'");
         }
         EdgeSettings settings = new EdgeSettings(
                 role.equals("edge"),
                 NodeSettings.addresses(banyan, "edge-seeds", 7360),
                 banyan.section("link").flag("inbound"));
         if (settings.isEdge() && settings.seeds().isEmpty()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "edge-seeds",
                     "must not be empty when banyan.role is edge; list the link addresses (banyan.link.port) of the"
                             + " core nodes, such as [\"10.0.0.7:7360\"]");
         }
         if (!settings.isEdge() && !settings.inbound()) {
             throw banyan.section("link")
-                    .bad("inbound", "must be on for a core node, was off; set banyan.role = edge to dial out only");
+                    .invalid("inbound", "must be on for a core node, was off; set banyan.role = edge to dial out only");
         }
         return settings;
     }

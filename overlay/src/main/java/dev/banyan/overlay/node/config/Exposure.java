@@ -59,16 +59,18 @@ public final class Exposure {
         check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN_REFUSAL);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
             throw banyan.section("receive")
-                    .bad("hook-from", HOOK_REFUSAL + ", was " + settings.hook().from());
+                    .invalid(
+                            "hook-from",
+                            HOOK_REFUSAL + ", was " + settings.hook().from());
         }
         if (settings.deploy().runsPrograms() && !insecure && !encrypted) {
             throw banyan.section("deploy")
-                    .bad("from", HOOK_REFUSAL + ", was " + settings.deploy().from());
+                    .invalid("from", HOOK_REFUSAL + ", was " + settings.deploy().from());
         }
         Section artery = banyan.section("pekko.remote.artery");
-        refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
+        requireUnset(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
         if (encrypted) {
-            refuse(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
+            requireUnset(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
         }
     }
 
@@ -76,7 +78,7 @@ public final class Exposure {
     private static void requireLocalSeeds(Section banyan, List<String> seeds) {
         for (String seed : seeds) {
             if (!resolvesToLoopback(seed)) {
-                throw banyan.bad(
+                throw banyan.invalid(
                         "edge-seeds",
                         "must be loopback addresses unless banyan.security allows others, was '" + seed
                                 + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
@@ -104,7 +106,7 @@ public final class Exposure {
 
     /** The default link address makes an edge node unreachable for all other machines, although its own dials succeed. */
     private static void warnOfUnreachableEdge(NodeSettings settings) {
-        String advertised = settings.link().listen().advertised(1);
+        String advertised = settings.link().listen().advertisedAddress(1);
         if (isLocal(advertised) && !settings.edge().seeds().stream().allMatch(Exposure::isLocal)) {
             LOG.warn(
                     "node {} advertises {}, which other machines cannot reach; set banyan.link.host to this machine's"
@@ -114,10 +116,10 @@ public final class Exposure {
         }
     }
 
-    private static void refuse(Section artery, List<String> keys, String reason) {
+    private static void requireUnset(Section artery, List<String> keys, String reason) {
         for (String key : keys) {
             if (artery.has(key)) {
-                throw artery.bad(
+                throw artery.invalid(
                         key, "must not be set, because " + reason + ", was '" + artery.optionalText(key) + "'");
             }
         }
@@ -134,7 +136,7 @@ public final class Exposure {
                             + "', which does not resolve; check its spelling or use the address");
         }
         if (!allowed && !address.isLoopbackAddress()) {
-            throw channel.bad(
+            throw channel.invalid(
                     "host",
                     "must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was '" + host
                             + "': " + why);
@@ -179,8 +181,8 @@ public final class Exposure {
                     "node {}: banyan.security.insecure is on and traffic is not encrypted: anyone who can reach {}"
                             + " (control) or {} (links) can read it and join; restrict these ports to trusted hosts",
                     settings.name(),
-                    settings.control().requested(),
-                    settings.link().listen().requested());
+                    settings.control().listenAddress(),
+                    settings.link().listen().listenAddress());
         }
     }
 

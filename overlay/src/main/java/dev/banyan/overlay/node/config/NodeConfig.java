@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.files.hook.HookProgram;
+import dev.banyan.overlay.files.hook.HookProgramValidator;
 import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.group.enrol.JoinSettings;
 import dev.banyan.overlay.group.enrol.JoinToken;
@@ -46,7 +46,7 @@ public final class NodeConfig {
             "banyan.mirror.ports");
 
     /** Accepted and ignored, because configuration files of earlier releases contain them. */
-    private static final List<String> RETIRED =
+    private static final List<String> RETIRED_KEYS =
             List.of("banyan.receive.require-signature", "banyan.security.require-signatures");
 
     private static @Nullable Config placeholders;
@@ -89,7 +89,7 @@ public final class NodeConfig {
      *
      * @throws ConfigException if the file cannot be read or parsed
      */
-    public static Config glance(Path file) {
+    public static Config readQuickly(Path file) {
         Config parsed = parse(file);
         try {
             return parsed.withFallback(ConfigFactory.systemProperties())
@@ -101,7 +101,7 @@ public final class NodeConfig {
     }
 
     /** Reads a file with the defaults as its fallback, but without the settings that joining a cluster has stored. Validates nothing. */
-    public static Config raw(Path file) {
+    public static Config readWithoutJoinState(Path file) {
         return OverlaySettings.of(parse(file)).config();
     }
 
@@ -121,7 +121,7 @@ public final class NodeConfig {
      * advanced setting (one whose default is declared in code). The result does not depend on the calling thread's context class loader.
      */
     public static Config allKeys() {
-        return ConfigFactory.defaultReference(ApplicationLoader.own()).withFallback(placeholders());
+        return ConfigFactory.defaultReference(ApplicationLoader.ofLibrary()).withFallback(placeholders());
     }
 
     /** Cached, because listing the advanced settings takes as long as reading a node's settings. */
@@ -129,7 +129,7 @@ public final class NodeConfig {
         if (placeholders == null) {
             Map<String, Object> keys = new TreeMap<>();
             advancedDefaults().forEach((key, value) -> keys.put(key, value instanceof List ? List.of() : ""));
-            RETIRED.forEach(key -> keys.put(key, ""));
+            RETIRED_KEYS.forEach(key -> keys.put(key, ""));
             placeholders = ConfigFactory.parseMap(keys);
         }
         return placeholders;
@@ -137,7 +137,7 @@ public final class NodeConfig {
 
     /** Returns the defaults that the code declares, by full key, as {@link Section} reports them. */
     static Map<String, Object> advancedDefaults() {
-        Config named = ConfigFactory.defaultReference(ApplicationLoader.own())
+        Config named = ConfigFactory.defaultReference(ApplicationLoader.ofLibrary())
                 .withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
         Map<String, Object> defaults = new TreeMap<>();
         NodeSettings.from(Section.at(named, ROOT, defaults::put));
@@ -174,7 +174,7 @@ public final class NodeConfig {
     private static void checkKeys(Config config, Config exempt) {
         try {
             new KnownKeys(
-                            exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.own())),
+                            exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.ofLibrary())),
                             ROOT,
                             FREE_FORM_SECTIONS)
                     .check(config);
@@ -198,7 +198,7 @@ public final class NodeConfig {
     }
 
     /** Returns whether this is a valid cluster or group name. */
-    public static boolean isName(String name) {
+    public static boolean isClusterOrGroupName(String name) {
         return GroupAddress.NAME.matcher(name).matches();
     }
 
@@ -208,7 +208,7 @@ public final class NodeConfig {
      * @throws ConfigException for the first invalid setting
      */
     public static void check(OverlaySettings configured) {
-        OverlaySettings settings = checkable(configured);
+        OverlaySettings settings = forValidation(configured);
         NodeDirectories.of(banyan(settings), read(settings)).check();
         checkHookAndCredentials(settings);
     }
@@ -219,13 +219,13 @@ public final class NodeConfig {
      * @throws ConfigException for the first invalid setting
      */
     public static void checkStandalone(OverlaySettings configured) {
-        OverlaySettings settings = checkable(configured);
+        OverlaySettings settings = forValidation(configured);
         standaloneDirectories(settings).check();
         checkHookAndCredentials(settings);
     }
 
     /** Returns settings that can be validated. If the node has yet to join, checks its token and uses stand-ins for what joining sets. */
-    private static OverlaySettings checkable(OverlaySettings configured) {
+    private static OverlaySettings forValidation(OverlaySettings configured) {
         refuseUnknownKeys(configured.config());
         if (!Enrolment.isPending(configured.config(), System.getenv())) {
             Enrolment.requireJoined(configured.config());
@@ -250,7 +250,7 @@ public final class NodeConfig {
 
     private static void checkHookAndCredentials(OverlaySettings settings) {
         Section banyan = banyan(settings);
-        HookProgram.check(banyan.section("receive"));
+        HookProgramValidator.requireExecutable(banyan.section("receive"));
         NodeTls.of(banyan.section("security"), banyan.text("name")).ifPresent(NodeTls::close);
     }
 
@@ -273,7 +273,7 @@ public final class NodeConfig {
 
     /** Returns the error for a standalone node without a state directory. */
     public static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
-        return banyan.bad(
+        return banyan.invalid(
                 "state-directory",
                 "must be a directory for this node's persistent state, was ''; give each node its own,"
                         + " such as /var/lib/banyan/" + read.name());

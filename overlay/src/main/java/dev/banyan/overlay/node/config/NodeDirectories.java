@@ -65,7 +65,8 @@ public final class NodeDirectories {
                 && receive.isPresent()
                 && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
             Directory wrong = receive.get();
-            throw wrong.section().bad(wrong.key(), wrong.reason("it is the same as " + key + "; choose another one"));
+            throw wrong.section()
+                    .invalid(wrong.key(), wrong.reason("it is the same as " + key + "; choose another one"));
         }
     }
 
@@ -85,15 +86,15 @@ public final class NodeDirectories {
     /**
      * Returns one error for each unusable directory. Creates nothing.
      *
-     * @param mayUse whether this user has the necessary permissions on an existing directory
+     * @param hasAccess whether this user has the necessary permissions on an existing directory
      */
-    public List<ConfigException> faults(Predicate<Path> mayUse) {
+    public List<ConfigException> faults(Predicate<Path> hasAccess) {
         List<ConfigException> faults = new ArrayList<>();
         for (Directory directory : directories) {
             Path existing = FreeSpace.nearestExisting(absolute(directory.path()));
             if (!Files.isDirectory(existing)) {
                 faults.add(directory.unusable(existing + " is a file; choose another path or move the file away"));
-            } else if (!mayUse.test(existing)) {
+            } else if (!hasAccess.test(existing)) {
                 faults.add(directory.unusable("this user cannot read and write " + existing
                         + "; change its permissions or choose another path"));
             }
@@ -105,7 +106,7 @@ public final class NodeDirectories {
     public SortedMap<String, Path> existingPaths() {
         SortedMap<String, Path> existingPaths = new TreeMap<>();
         directories.forEach(directory -> existingPaths.put(
-                directory.section().full(directory.key()), FreeSpace.nearestExisting(absolute(directory.path()))));
+                directory.section().fullPath(directory.key()), FreeSpace.nearestExisting(absolute(directory.path()))));
         return existingPaths;
     }
 

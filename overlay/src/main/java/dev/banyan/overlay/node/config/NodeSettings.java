@@ -87,7 +87,7 @@ public record NodeSettings(
      * @throws com.typesafe.config.ConfigException for the first invalid setting
      */
     public static NodeSettings of(Config config) {
-        return from(Section.at(PekkoConfig.light(config), "banyan"));
+        return from(Section.at(PekkoConfig.applyLightMode(config), "banyan"));
     }
 
     /** Reads the section {@code banyan}. */
@@ -143,12 +143,12 @@ public record NodeSettings(
         }
         if (!settings.deploy().applicationHooks().isEmpty()
                 && settings.stateDirectory().isEmpty()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "state-directory",
                     "must be set when banyan.deploy.application-hooks is used, was ''; the node records pending hooks there");
         }
         if (settings.runsHook() && settings.stateDirectory().isEmpty()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "state-directory",
                     "must be set when banyan.receive.hook is used, was ''; the node records pending hooks there");
         }
@@ -157,8 +157,9 @@ public record NodeSettings(
 
     private static void refuseSignatureSettings(Section banyan, NodeSettings settings) {
         String remedy = "; set banyan.security.certificate, key and trusted";
-        settings.topic().permissions().firstRestriction().ifPresent(key -> {
-            throw banyan.bad("topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
+        settings.topic().permissions().firstRestrictingKey().ifPresent(key -> {
+            throw banyan.invalid(
+                    "topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
         });
     }
 
@@ -175,7 +176,7 @@ public record NodeSettings(
     private static String nodeName(Section banyan) {
         String name = banyan.optionalText("name");
         if (!Names.NODE.matcher(name).matches()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     "name",
                     "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was '"
                             + name + "'");
@@ -186,7 +187,7 @@ public record NodeSettings(
     private static String name(Section banyan, String key) {
         String name = banyan.optionalText(key);
         if (!GroupAddress.NAME.matcher(name).matches()) {
-            throw banyan.bad(
+            throw banyan.invalid(
                     key,
                     "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, was '" + name + "'");
         }
@@ -196,7 +197,7 @@ public record NodeSettings(
     private static String logLevel(Section banyan) {
         String level = banyan.text("log-level");
         if (!LOG_LEVELS.contains(level)) {
-            throw banyan.bad("log-level", "must be one of " + LOG_LEVELS + ", was '" + level + "'");
+            throw banyan.invalid("log-level", "must be one of " + LOG_LEVELS + ", was '" + level + "'");
         }
         return level;
     }
@@ -212,7 +213,7 @@ public record NodeSettings(
             try {
                 addresses.add(DataAddress.normalized(address));
             } catch (IllegalArgumentException e) {
-                throw banyan.bad(
+                throw banyan.invalid(
                         key,
                         "must be addresses such as \"10.0.0.7:" + usualPort + "\" or \"[fd00::7]:" + usualPort
                                 + "\", was '" + address + "'");

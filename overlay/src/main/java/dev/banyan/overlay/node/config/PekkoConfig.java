@@ -49,7 +49,7 @@ public final class PekkoConfig {
     private PekkoConfig() {}
 
     /** Turns on {@code banyan.link.shared} if {@code banyan.light} is on. */
-    public static Config light(Config config) {
+    public static Config applyLightMode(Config config) {
         return Section.at(config, "banyan").flag("light")
                 ? ConfigFactory.parseString("banyan.link.shared = on").withFallback(config)
                 : config;

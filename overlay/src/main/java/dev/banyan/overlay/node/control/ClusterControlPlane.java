@@ -76,7 +76,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterControlPlane implements ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     /** Allows two minutes for binding the port again. Retrying is worthwhile, because no other process should keep the port. */
     private static final int ATTEMPTS_MAX = 120;
 
@@ -88,15 +88,15 @@ final class ClusterControlPlane implements ControlPlane {
     /** Longer than a round trip between the farthest nodes. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Set<MemberStatus> LEAVABLE =
+    private static final Set<MemberStatus> STATUSES_THAT_CAN_LEAVE =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
     private final NodeSettings settings;
     private final Optional<NodeTls> tls;
     private final Config config;
     private final ReplaceableActorRef<Membership.Command> membership;
-    private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
-    private final ExecutorService rebuilder;
+    private final List<Consumer<ActorSystem<?>>> systemListeners = new ArrayList<>();
+    private final ExecutorService controlThread;
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
     /** Whether the current ActorSystem has ever asked to join a cluster; the membership actor completes this when the node stops. */
     private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
@@ -117,7 +117,7 @@ final class ClusterControlPlane implements ControlPlane {
         this.membership =
                 new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
         this.current = create(settings.control().port());
-        this.rebuilder = Executors.newSingleThreadExecutor(
+        this.controlThread = Executors.newSingleThreadExecutor(
                 task -> LibraryThreads.daemon("banyan-" + settings.name() + "-control", task));
     }
 
@@ -134,8 +134,8 @@ final class ClusterControlPlane implements ControlPlane {
                             .withClassloader(ApplicationLoader.find()),
                     unknownMail,
                     gate);
-            ActorSystemSetup secured = tls.map(
-                            own -> setup.and(SSLEngineProviderSetup.create(system -> gate.observe(own.control()))))
+            ActorSystemSetup secured = tls.map(own -> setup.and(
+                            SSLEngineProviderSetup.create(system -> gate.reportingHandshakes(own.controlEngines()))))
                     .orElse(setup);
             ActorSystem<SpawnProtocol.Command> system =
                     ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);
@@ -153,10 +153,10 @@ final class ClusterControlPlane implements ControlPlane {
     private String whyNotStarted(RuntimeException failure) {
         String cause = ClassUtil.getRootCause(failure).getMessage();
         return failure instanceof RemoteTransportException
-                ? "its control channel on " + settings.control().requested()
+                ? "its control channel on " + settings.control().listenAddress()
                         + " (banyan.control.host, banyan.control.port): " + cause
                         + "; "
-                        + Hosts.absenceAdvice(settings.control().host())
+                        + Hosts.unassignedAddressAdvice(settings.control().host())
                                 .orElse("choose another address or port, or 0 for any free port")
                 : "its ActorSystem: " + cause
                         + "; check banyan.pekko, and that all Pekko modules on the class path have"
@@ -174,8 +174,8 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public void startLater(Duration wait, Consumer<ControlSystem> task) {
-        CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, rebuilder)
+    public void runLater(Duration wait, Consumer<ControlSystem> task) {
+        CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, controlThread)
                 .execute(() -> {
                     synchronized (this) {
                         if (!stopping) {
@@ -186,8 +186,8 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public long unknownMail() {
-        return unknownMail.sum();
+    public long unknownMessageCount() {
+        return unknownMail.total();
     }
 
     /** {@code host:port} of the control channel; the same for the life of the node. */
@@ -197,7 +197,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public NodeId identity(long incarnation, String linkAddress) {
+    public NodeId nodeId(long incarnation, String linkAddress) {
         return new NodeId(settings.name(), incarnation, address());
     }
 
@@ -219,7 +219,7 @@ final class ClusterControlPlane implements ControlPlane {
     /** Runs a task, which may block, on the control plane's own thread. */
     private void runOnControlThread(Runnable task) {
         try {
-            rebuilder.execute(task);
+            controlThread.execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("node {} is stopping", settings.name());
         }
@@ -241,9 +241,9 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public synchronized void follow(Consumer<ActorSystem<?>> follower) {
-        synchronized (followers) {
-            followers.add(follower);
+    public synchronized void followActorSystem(Consumer<ActorSystem<?>> follower) {
+        synchronized (systemListeners) {
+            systemListeners.add(follower);
             follower.accept(current.system());
         }
     }
@@ -304,7 +304,7 @@ final class ClusterControlPlane implements ControlPlane {
                             this::execute,
                             node.clock(),
                             node.starved(),
-                            tls.map(own -> own::distrust),
+                            tls.map(own -> own::probeTrustFailure),
                             this::predatesBaseline)),
                     Membership.ACTOR_NAME));
         }
@@ -318,16 +318,16 @@ final class ClusterControlPlane implements ControlPlane {
             }
         }
 
-        private void execute(MembershipEffect.ForNode effect) {
+        private void execute(MembershipEffect.NodeEffect effect) {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
                 runOnControlThread(() -> rebuild(rebuild.cause()));
-            } else if (effect instanceof MembershipEffect.GiveUp gaveUp) {
+            } else if (effect instanceof MembershipEffect.StopNode gaveUp) {
                 node.giveUp().accept(gaveUp.reason());
             } else if (effect instanceof MembershipEffect.Restored restored) {
                 restored(restored);
-            } else if (effect instanceof MembershipEffect.Remember remember) {
-                node.state().ifPresent(state -> runOnControlThread(() -> state.remember(remember.addresses())));
+            } else if (effect instanceof MembershipEffect.SaveAddresses remember) {
+                node.state().ifPresent(state -> runOnControlThread(() -> state.rememberMembers(remember.addresses())));
             }
         }
 
@@ -337,7 +337,7 @@ final class ClusterControlPlane implements ControlPlane {
                     "node {} rejoined its cluster ({} other members) after {}",
                     settings.name(),
                     restored.members() - 1,
-                    Durations.rounded(absence));
+                    Durations.formatRounded(absence));
             publishToGroups(new OverlayEvent.ControlRestored(Instant.now(), restored.members(), absence));
         }
 
@@ -361,14 +361,14 @@ final class ClusterControlPlane implements ControlPlane {
         private void replace(String cause) {
             LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
             publishToGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
-            int port = boundPort();
+            int port = portToRebind();
             List<GroupMember> moving = node.groups().stream()
-                    .filter(group -> !group.lifecycle().isLeft())
+                    .filter(group -> !group.lifecycle().hasLeft())
                     .toList();
             suspend(moving);
             WarningBackoff warnings = new WarningBackoff();
             while (!stop(current, settings.closeTimeout())) {
-                if (warnings.takeDue(System.nanoTime())) {
+                if (warnings.shouldLog(System.nanoTime())) {
                     LOG.warn(
                             "node {}: waiting for the previous ActorSystem to terminate; restart the node if this repeats",
                             settings.name());
@@ -384,13 +384,13 @@ final class ClusterControlPlane implements ControlPlane {
             current = system;
             startMembership();
             moving.forEach(group -> group.lifecycle().resume(system));
-            synchronized (followers) {
-                followers.forEach(follower -> follower.accept(system.system()));
+            synchronized (systemListeners) {
+                systemListeners.forEach(follower -> follower.accept(system.system()));
             }
         }
 
         private void suspend(List<GroupMember> moving) {
-            ActorRef<Membership.Command> membershipActor = membership.hold();
+            ActorRef<Membership.Command> membershipActor = membership.startBuffering();
             List<CompletableFuture<Done>> suspended = new ArrayList<>();
             suspended.add(AskPattern.<Membership.Command, Done>ask(
                             membershipActor, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
@@ -407,7 +407,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /** The port to bind again: the configured one, or the one that the operating system chose for port 0. */
-    private int boundPort() {
+    private int portToRebind() {
         Address known = Cluster.get(current.system()).selfMember().address();
         boolean any = settings.control().port() == 0 && settings.control().advertisedPort() == 0;
         return any ? known.getPort().get() : settings.control().port();
@@ -424,8 +424,8 @@ final class ClusterControlPlane implements ControlPlane {
                 if (attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
-                LOG.info("{}; retrying in {}", e.getMessage(), Durations.text(RETRY));
-                LockSupport.parkNanos(RETRY.toNanos());
+                LOG.info("{}; retrying in {}", e.getMessage(), Durations.format(RETRY_DELAY));
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
                 if (stopping) {
                     return Optional.empty();
                 }
@@ -438,7 +438,7 @@ final class ClusterControlPlane implements ControlPlane {
         stopping = true;
         membership.tell(new Membership.Leaving(joinRequested));
         synchronized (this) {
-            rebuilder.shutdown();
+            controlThread.shutdown();
         }
     }
 
@@ -447,7 +447,7 @@ final class ClusterControlPlane implements ControlPlane {
         ActorSystem<?> system = current.system();
         Cluster cluster = Cluster.get(system);
         awaitWelcome(cluster);
-        return LEAVABLE.contains(cluster.selfMember().status())
+        return STATUSES_THAT_CAN_LEAVE.contains(cluster.selfMember().status())
                 ? CoordinatedShutdown.get(system)
                         .runAll(CoordinatedShutdown.clusterLeavingReason())
                         .toCompletableFuture()
@@ -507,7 +507,8 @@ final class ClusterControlPlane implements ControlPlane {
         system.terminate();
         boolean ended = await(system.getWhenTerminated().toCompletableFuture(), timeout);
         if (!ended) {
-            LOG.warn("node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.text(timeout));
+            LOG.warn(
+                    "node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.format(timeout));
         }
         return ended;
     }

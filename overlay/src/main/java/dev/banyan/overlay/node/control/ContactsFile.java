@@ -23,7 +23,7 @@ final class ContactsFile {
 
     private ContactsFile() {}
 
-    static String write(List<String> seeds, RememberedNetwork network) {
+    static String format(List<String> seeds, RememberedNetwork network) {
         StringBuilder text = new StringBuilder(FORMAT).append('\n').append(SEEDS);
         seeds.forEach(seed -> text.append(' ').append(seed));
         text.append('\n');
@@ -46,7 +46,7 @@ final class ContactsFile {
      *
      * @throws IllegalArgumentException if the format is unknown
      */
-    static RememberedNetwork read(List<String> lines, List<String> seeds) {
+    static RememberedNetwork parseLines(List<String> lines, List<String> seeds) {
         if (lines.size() < 2 || !lines.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FORMAT + "'");
         }

@@ -55,7 +55,7 @@ public interface ControlPlane {
     }
 
     /** Returns this node's ID for an incarnation. {@code linkAddress} is the address at which this node accepts links. */
-    NodeId identity(long incarnation, String linkAddress);
+    NodeId nodeId(long incarnation, String linkAddress);
 
     /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
     Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
@@ -70,17 +70,17 @@ public interface ControlPlane {
     <T> T start(Function<ControlSystem, T> task);
 
     /** Like {@link #start}, but after a delay and on another thread. The task is skipped if the node stops first. Does not block. */
-    void startLater(Duration wait, Consumer<ControlSystem> task);
+    void runLater(Duration wait, Consumer<ControlSystem> task);
 
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
-    void follow(Consumer<ActorSystem<?>> follower);
+    void followActorSystem(Consumer<ActorSystem<?>> follower);
 
     void treeChanged(String group, TreeEvent event);
 
     CompletionStage<ClusterView> view();
 
     /** The number of messages of unknown kinds that have arrived on the control channel. */
-    long unknownMail();
+    long unknownMessageCount();
 
     /** Marks the node as stopping, so that it no longer rejoins its cluster. Waits for any ongoing replacement of the ActorSystem. */
     void beginStop();

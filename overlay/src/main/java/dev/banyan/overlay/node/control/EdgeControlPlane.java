@@ -69,7 +69,7 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public NodeId identity(long incarnation, String linkAddress) {
+    public NodeId nodeId(long incarnation, String linkAddress) {
         return settings.edge().inbound()
                 ? NodeId.edge(settings.name(), incarnation, linkAddress)
                 : NodeId.outbound(settings.name(), incarnation);
@@ -102,7 +102,7 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public void startLater(Duration wait, Consumer<ControlSystem> task) {
+    public void runLater(Duration wait, Consumer<ControlSystem> task) {
         CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Callbacks.POOL)
                 .execute(() -> {
                     synchronized (this) {
@@ -114,7 +114,7 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public void follow(Consumer<ActorSystem<?>> follower) {
+    public void followActorSystem(Consumer<ActorSystem<?>> follower) {
         follower.accept(system.system());
     }
 
@@ -145,7 +145,7 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public long unknownMail() {
+    public long unknownMessageCount() {
         return 0;
     }
 
@@ -166,7 +166,8 @@ final class EdgeControlPlane implements ControlPlane {
         try {
             system.system().getWhenTerminated().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.text(timeout));
+            LOG.warn(
+                    "node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.format(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -32,9 +32,9 @@ record IncarnationFile(Path file) {
     }
 
     void write(long incarnation) throws IOException {
-        AtomicFile.at(file).writeEvenIfFull(Long.toString(incarnation).getBytes(StandardCharsets.US_ASCII));
+        AtomicFile.at(file).writeEvenIfDiskFull(Long.toString(incarnation).getBytes(StandardCharsets.US_ASCII));
         AtomicFile.at(copy())
-                .writeEvenIfFull(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
+                .writeEvenIfDiskFull(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Returns 0 if the file has been deleted, or if both it and the copy are damaged. */
@@ -44,7 +44,7 @@ record IncarnationFile(Path file) {
         }
         OptionalLong stored = number(new String(bytesOf(file), StandardCharsets.US_ASCII).strip());
         long copied = readCopy();
-        if (stored.isEmpty() || isOneDigitAhead(stored.getAsLong(), copied)) {
+        if (stored.isEmpty() || looksLikeBitFlip(stored.getAsLong(), copied)) {
             LOG.warn("{} is damaged; deriving the incarnation from {}", file, copied > 0 ? copy() : "the clock");
             return copied;
         }
@@ -56,7 +56,7 @@ record IncarnationFile(Path file) {
             return 0;
         }
         try {
-            String text = new String(Checksum.verify(bytesOf(copy())), StandardCharsets.US_ASCII);
+            String text = new String(Checksum.verifyAndStrip(bytesOf(copy())), StandardCharsets.US_ASCII);
             OptionalLong copied =
                     text.startsWith(COPY_FORMAT) ? number(text.substring(COPY_FORMAT.length())) : OptionalLong.empty();
             if (copied.isEmpty()) {
@@ -70,7 +70,7 @@ record IncarnationFile(Path file) {
     }
 
     /** Detects a flipped bit, which changes one digit. A start time written by an earlier release differs from the copy in several. */
-    private static boolean isOneDigitAhead(long stored, long copied) {
+    private static boolean looksLikeBitFlip(long stored, long copied) {
         String one = Long.toString(stored);
         String other = Long.toString(copied);
         return stored - copied > LEAD_MILLIS_MAX

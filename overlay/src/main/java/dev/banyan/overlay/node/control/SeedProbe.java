@@ -30,18 +30,18 @@ public final class SeedProbe {
      * @param clock compared with the clocks of the seeds
      * @throws dev.banyan.overlay.OverlayException if the control port cannot be bound
      */
-    public static List<SeedCheck.Seen> run(Config config, List<String> seeds, InstantSource clock) {
+    public static List<SeedCheck.Diagnosis> run(Config config, List<String> seeds, InstantSource clock) {
         Section banyan = Section.at(config, "banyan");
         NodeSettings settings = NodeSettings.from(banyan);
         Optional<NodeTls> tls = NodeTls.of(banyan.section("security"), settings.name());
         if (settings.edge().isEdge()) {
-            return ofEdge(settings, tls, seeds);
+            return runAsEdge(settings, tls, seeds);
         }
         try {
-            ClusterControlPlane control = new ClusterControlPlane(settings, tls, PekkoConfig.light(config));
+            ClusterControlPlane control = new ClusterControlPlane(settings, tls, PekkoConfig.applyLightMode(config));
             try {
-                return SeedCheck.look(
-                        control.current(), control.address(), seeds, tls.map(own -> own::distrust), clock);
+                return SeedCheck.diagnose(
+                        control.current(), control.address(), seeds, tls.map(own -> own::probeTrustFailure), clock);
             } finally {
                 control.beginStop();
                 control.terminate(STOP_TIMEOUT);
@@ -51,7 +51,8 @@ public final class SeedProbe {
         }
     }
 
-    private static List<SeedCheck.Seen> ofEdge(NodeSettings settings, Optional<NodeTls> tls, List<String> seeds) {
+    private static List<SeedCheck.Diagnosis> runAsEdge(
+            NodeSettings settings, Optional<NodeTls> tls, List<String> seeds) {
         // Use an ID that no running node has, so that the probe does not displace the mail link of the real node with
         // this name.
         NodeId self = NodeId.edge(settings.name(), 0, "probe.invalid:1");

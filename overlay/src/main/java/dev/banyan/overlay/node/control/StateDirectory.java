@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
-    private static final int TEXT_MAX = 64;
+    private static final int SMALL_FILE_BYTES_MAX = 64;
 
     /** The increment if the clock was set back. Not a power of ten, so that it is unlikely to undo a damaged digit in the stored number. */
     private static final long INCARNATION_STEP_MILLIS = 5_000;
@@ -56,7 +56,7 @@ public final class StateDirectory implements AutoCloseable {
      * @param directory must exist
      * @throws OverlayException if a node of this or another process has locked it, or it cannot be written
      */
-    public static StateDirectory take(Path directory, String node) {
+    public static StateDirectory acquire(Path directory, String node) {
         Path realPath = realPath(directory);
         FileChannel guard = guard(directory, node);
         try {
@@ -67,15 +67,15 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** As {@link #take}, for a command that may run as root. The node's user can still open the lock files afterwards. */
-    public static StateDirectory borrow(Path directory) throws IOException {
+    /** As {@link #acquire}, for a command that may run as root. The node's user can still open the lock files afterwards. */
+    public static StateDirectory lockForCommand(Path directory) throws IOException {
         for (Path file : List.of(directory.resolve("lock"), directory.resolve("lock.jvm"))) {
             RootAccess.refuseForeignLinks(file);
             if (Files.notExists(file)) {
                 RootAccess.inheritOwner(Files.createFile(file));
             }
         }
-        return take(directory, "");
+        return acquire(directory, "");
     }
 
     /**
@@ -87,14 +87,14 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("lock.jvm");
         try {
             FileChannel channel = open(file);
-            if (FileLocks.tryShared(channel) == FileLocks.Attempt.HELD_BY_THIS_PROCESS) {
+            if (FileLocks.tryShared(channel) == FileLocks.Outcome.HELD_BY_THIS_PROCESS) {
                 channel.close();
                 throw alreadyLocked(
                         directory, node, Long.toString(ProcessHandle.current().pid()));
             }
             return channel;
         } catch (IOException e) {
-            throw cannot("lock", file, e);
+            throw failure("lock", file, e);
         }
     }
 
@@ -112,7 +112,7 @@ public final class StateDirectory implements AutoCloseable {
         try {
             return directory.toRealPath();
         } catch (IOException e) {
-            throw cannot("find", directory, e);
+            throw failure("find", directory, e);
         }
     }
 
@@ -120,7 +120,7 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("lock");
         try {
             FileChannel channel = open(file);
-            if (FileLocks.tryExclusive(channel) != FileLocks.Attempt.ACQUIRED) {
+            if (FileLocks.tryExclusive(channel) != FileLocks.Outcome.ACQUIRED) {
                 String holder = read(channel);
                 channel.close();
                 throw alreadyLocked(directory, node, holder);
@@ -128,7 +128,7 @@ public final class StateDirectory implements AutoCloseable {
             writePid(channel, file);
             return channel;
         } catch (IOException e) {
-            throw cannot("lock", file, e);
+            throw failure("lock", file, e);
         }
     }
 
@@ -151,7 +151,7 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     private static String read(FileChannel channel) {
-        ByteBuffer text = ByteBuffer.allocate(TEXT_MAX);
+        ByteBuffer text = ByteBuffer.allocate(SMALL_FILE_BYTES_MAX);
         try {
             channel.read(text, 0);
         } catch (IOException e) {
@@ -161,7 +161,7 @@ public final class StateDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    private static OverlayException cannot(String what, Path file, IOException e) {
+    private static OverlayException failure(String what, Path file, IOException e) {
         return new OverlayException(
                 "cannot " + what + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
                         + (String.valueOf(e.getMessage()).contains("No space")
@@ -184,7 +184,7 @@ public final class StateDirectory implements AutoCloseable {
             last.write(next);
         } catch (IOException e) {
             if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= DISK_FULL_BELOW_BYTES) {
-                throw cannot("write", file, e);
+                throw failure("write", file, e);
             }
             LOG.warn(
                     "cannot write {}, because the disk is full; do not set the clock back before the next start", file);
@@ -231,7 +231,7 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /** Saves the addresses for {@link #members}. A failure is only logged. */
-    void remember(List<String> members) {
+    void rememberMembers(List<String> members) {
         Path file = directory.resolve("members");
         try {
             AtomicFile.at(file).write(String.join("\n", members));
@@ -245,7 +245,7 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("contacts");
         try {
             return Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX
-                    ? ContactsFile.read(Files.readAllLines(file), seeds)
+                    ? ContactsFile.parseLines(Files.readAllLines(file), seeds)
                     : RememberedNetwork.NONE;
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("cannot read the saved contacts {}: {}; contacting only the seeds", file, e.toString());
@@ -255,7 +255,7 @@ public final class StateDirectory implements AutoCloseable {
 
     /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
     public void rememberContacts(List<String> seeds, RememberedNetwork contacts) {
-        save("contacts", "the contacts ", ContactsFile.write(seeds, contacts).getBytes(StandardCharsets.UTF_8));
+        save("contacts", "the contacts ", ContactsFile.format(seeds, contacts).getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param description precedes the path in a warning */
@@ -278,7 +278,9 @@ public final class StateDirectory implements AutoCloseable {
             if (!Files.exists(file)) {
                 return 0;
             }
-            byte[] text = Files.size(file) <= TEXT_MAX ? Checksum.verify(Files.readAllBytes(file)) : new byte[0];
+            byte[] text = Files.size(file) <= SMALL_FILE_BYTES_MAX
+                    ? Checksum.verifyAndStrip(Files.readAllBytes(file))
+                    : new byte[0];
             List<String> lines =
                     new String(text, StandardCharsets.US_ASCII).lines().toList();
             if (lines.size() == 2
@@ -331,7 +333,7 @@ public final class StateDirectory implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw cannot("release the lock of", directory, e);
+            throw failure("release the lock of", directory, e);
         }
     }
 }

@@ -30,7 +30,7 @@ final class BottleneckSearch {
     /** Rates within this factor of each other count as equal. */
     private static final double SIMILAR_FACTOR = 1.5;
 
-    private final String member;
+    private final String recipient;
     private final String source;
     private final Map<String, TransferSample> samples;
     private final Set<String> visited = new TreeSet<>();
@@ -53,25 +53,26 @@ final class BottleneckSearch {
         }
     }
 
-    private BottleneckSearch(String member, String source, Map<String, TransferSample> samples) {
-        this.member = member;
+    private BottleneckSearch(String recipient, String source, Map<String, TransferSample> samples) {
+        this.recipient = recipient;
         this.source = source;
         this.samples = samples;
     }
 
     /** @param samples by node; {@link TransferSample#NONE} for one that did not respond */
-    static Result of(String member, String source, Map<String, TransferSample> samples) {
-        BottleneckSearch search = new BottleneckSearch(member, source, samples);
-        Bottleneck found = search.requestMissing(Stream.of(member, source)) ? search.unknown() : search.examine(member);
-        return new Result(search.orCopiesCap(found), List.copyOf(search.wanted));
+    static Result of(String recipient, String source, Map<String, TransferSample> samples) {
+        BottleneckSearch search = new BottleneckSearch(recipient, source, samples);
+        Bottleneck found =
+                search.requestMissing(Stream.of(recipient, source)) ? search.unknown() : search.examine(recipient);
+        return new Result(search.preferCopiesCap(found), List.copyOf(search.wanted));
     }
 
     /** Blames the source's cap on sent copies instead of a relay's saturated uplink: without the cap, the source would send the rest. */
-    private Bottleneck orCopiesCap(Bottleneck found) {
+    private Bottleneck preferCopiesCap(Bottleneck found) {
         boolean isCapped = found.cause() == Cause.UPLINK
                 && !found.node().equals(source)
                 && sample(source).waitsFor().equals(TransferSample.COPIES_CAP);
-        return isCapped ? limit(source, TransferSample.COPIES_CAP) : found;
+        return isCapped ? blameLimit(source, TransferSample.COPIES_CAP) : found;
     }
 
     /** Adds the nodes without a sample to {@link #wanted}, and returns whether any sample is wanted. */
@@ -87,33 +88,33 @@ final class BottleneckSearch {
     private Bottleneck examine(String node) {
         TransferSample own = sample(node);
         if (own.equals(TransferSample.NONE)) {
-            return at(Cause.UNKNOWN, node);
+            return blame(Cause.UNKNOWN, node);
         }
         if (node.equals(source) || !visited.add(node)) {
-            return overload(node).orElseGet(this::unknown);
+            return cpuOrDiskCause(node).orElseGet(this::unknown);
         }
         if (!own.receiveLimit().isEmpty()) {
-            return limit(node, own.receiveLimit());
+            return blameLimit(node, own.receiveLimit());
         }
         if (receiveRate(own) == 0 && sample(source).equals(TransferSample.NONE)) {
-            return overload(node).orElseGet(() -> at(Cause.UNKNOWN, source));
+            return cpuOrDiskCause(node).orElseGet(() -> blame(Cause.UNKNOWN, source));
         }
-        return atSource(own).or(() -> overload(node)).orElseGet(() -> amongSuppliers(node, own));
+        return causeAtSource(own).or(() -> cpuOrDiskCause(node)).orElseGet(() -> examineSuppliers(node, own));
     }
 
-    private Optional<Bottleneck> overload(String node) {
+    private Optional<Bottleneck> cpuOrDiskCause(String node) {
         return switch (sample(node).waitsFor()) {
-            case TransferSample.CPU -> Optional.of(at(Cause.CPU, node));
-            case TransferSample.DISK -> Optional.of(at(Cause.DISK, node));
+            case TransferSample.CPU -> Optional.of(blame(Cause.CPU, node));
+            case TransferSample.DISK -> Optional.of(blame(Cause.DISK, node));
             default -> Optional.empty();
         };
     }
 
     /** A node that receives as fast as the source sends is held back by the source, however many relays are in between. */
-    private Optional<Bottleneck> atSource(TransferSample own) {
+    private Optional<Bottleneck> causeAtSource(TransferSample own) {
         TransferSample origin = sample(source);
         if (origin.waitsFor().equals(TransferSample.INPUT) && !isAhead(origin, own) && backloggedLinks(origin) == 0) {
-            return Optional.of(at(Cause.INPUT, source));
+            return Optional.of(blame(Cause.INPUT, source));
         }
         long sent = origin.sentBytesPerSecond();
         if (sent == 0 || sent > SIMILAR_FACTOR * receiveRate(own) || receiveRate(own) > SIMILAR_FACTOR * sent) {
@@ -122,11 +123,11 @@ final class BottleneckSearch {
         return origin.peers().stream()
                 .filter(peer -> !peer.sendLimit().isEmpty())
                 .findFirst()
-                .map(peer -> limit(source, peer.sendLimit()))
-                .or(() -> isUplinkFull(origin) ? Optional.of(at(Cause.UPLINK, source)) : overload(source));
+                .map(peer -> blameLimit(source, peer.sendLimit()))
+                .or(() -> isUplinkFull(origin) ? Optional.of(blame(Cause.UPLINK, source)) : cpuOrDiskCause(source));
     }
 
-    private Bottleneck amongSuppliers(String node, TransferSample own) {
+    private Bottleneck examineSuppliers(String node, TransferSample own) {
         List<Peer> peers = own.peers().stream().limit(SUPPLIERS_MAX).toList();
         if (peers.isEmpty() || requestMissing(peers.stream().map(Peer::name))) {
             return unknown();
@@ -155,7 +156,7 @@ final class BottleneckSearch {
         List<Bottleneck> causes = new ArrayList<>();
         int withSpareCapacity = 0;
         for (Supply supply : delayed) {
-            Optional<Bottleneck> cause = atSupplier(supply);
+            Optional<Bottleneck> cause = causeAtSupplier(supply);
             cause.ifPresent(causes::add);
             if (cause.isEmpty()
                     && supply.sample().peakSentBytesPerSecond() > 2 * (receiveRate(own) + own.chunkBytes())) {
@@ -163,24 +164,24 @@ final class BottleneckSearch {
             }
         }
         if (withSpareCapacity > 1) {
-            return at(Cause.DOWNLINK, node);
+            return blame(Cause.DOWNLINK, node);
         }
         return causes.isEmpty()
-                ? new Bottleneck(member, Cause.LINK, delayed.get(0).name(), node, "")
+                ? new Bottleneck(recipient, Cause.LINK, delayed.get(0).name(), node, "")
                 : causes.get(0);
     }
 
-    private Optional<Bottleneck> atSupplier(Supply supply) {
+    private Optional<Bottleneck> causeAtSupplier(Supply supply) {
         if (supply.servesOthersFaster()) {
             return Optional.empty();
         }
         if (!supply.link().sendLimit().isEmpty()) {
-            return Optional.of(limit(supply.name(), supply.link().sendLimit()));
+            return Optional.of(blameLimit(supply.name(), supply.link().sendLimit()));
         }
         if (isUplinkFull(supply.sample())) {
-            return Optional.of(at(Cause.UPLINK, supply.name()));
+            return Optional.of(blame(Cause.UPLINK, supply.name()));
         }
-        return supply.link().backlogged() ? Optional.empty() : overload(supply.name());
+        return supply.link().backlogged() ? Optional.empty() : cpuOrDiskCause(supply.name());
     }
 
     /**
@@ -209,15 +210,15 @@ final class BottleneckSearch {
         return sample.peers().stream().mapToLong(Peer::receivedBytesPerSecond).sum();
     }
 
-    private Bottleneck limit(String node, String name) {
-        return new Bottleneck(member, Cause.LIMIT, node, "", name);
+    private Bottleneck blameLimit(String node, String name) {
+        return new Bottleneck(recipient, Cause.LIMIT, node, "", name);
     }
 
-    private Bottleneck at(Cause cause, String node) {
-        return new Bottleneck(member, cause, node, "", "");
+    private Bottleneck blame(Cause cause, String node) {
+        return new Bottleneck(recipient, cause, node, "", "");
     }
 
     private Bottleneck unknown() {
-        return at(Cause.UNKNOWN, "");
+        return blame(Cause.UNKNOWN, "");
     }
 }

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /** Collects the samples that a {@link BottleneckSearch} needs, and responds to queries for samples. Thread-safe; no method blocks. */
 final class BottleneckSurvey {
-    static final String TOPIC = QueryService.RESERVED + "transfer-sample";
+    static final String TOPIC = QueryService.RESERVED_PREFIX + "transfer-sample";
 
     private static final int ROUNDS_MAX = 3;
 
@@ -53,7 +53,7 @@ final class BottleneckSurvey {
         this.self = self;
         this.history = history;
         this.members = members;
-        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(TransferSample.class));
+        this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(TransferSample.class));
         questions.answerLater(id -> CompletableFuture.completedStage(id)
                 .thenApply(TransferId::parse)
                 .thenCompose(sampler));
@@ -65,7 +65,7 @@ final class BottleneckSurvey {
      * @return empty, at once, if no such member is receiving
      */
     CompletionStage<Optional<Bottleneck>> find(TransferId id) {
-        return slowest(id)
+        return recipientToExamine(id)
                 .map(member -> search(id, member, new TreeMap<>(), ROUNDS_MAX)
                         .toCompletableFuture()
                         .completeOnTimeout(
@@ -76,7 +76,7 @@ final class BottleneckSurvey {
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
-    private Optional<String> slowest(TransferId id) {
+    private Optional<String> recipientToExamine(TransferId id) {
         if (history.transfer(id)
                 .filter(status -> status.state() == TransferStatus.State.RECEIVING)
                 .isPresent()) {

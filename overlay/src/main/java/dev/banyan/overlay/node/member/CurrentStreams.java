@@ -5,10 +5,10 @@ import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.engine.live.OutgoingStream;
 import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.SubscriberListener;
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -26,12 +26,12 @@ record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
     }
 
     @Override
-    public CompletionStage<LiveUse> use() {
-        return current.get().use();
+    public CompletionStage<LiveUsage> resourceUsage() {
+        return current.get().resourceUsage();
     }
 
     @Override
-    public CompletionStage<List<TopicUse>> topics() {
+    public CompletionStage<List<TopicStatistics>> topics() {
         return current.get().topics();
     }
 }

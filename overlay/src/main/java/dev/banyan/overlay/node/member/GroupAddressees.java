@@ -25,7 +25,7 @@ record GroupAddressees(
         UnaryOperator<List<String>> lost)
         implements RecipientResolver {
     @Override
-    public List<String> named(List<String> namesAndLabels) {
+    public List<String> resolve(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
             return List.of();
         }
@@ -36,7 +36,7 @@ record GroupAddressees(
                         + "; 'banyan member list' lists the members, and 'banyan tree' also the unreachable ones");
             }
         }
-        return labels.named(namesAndLabels);
+        return labels.selectedBy(namesAndLabels);
     }
 
     @Override
@@ -46,7 +46,7 @@ record GroupAddressees(
             return failed;
         }
         // A member that has just returned may still be listed as failed.
-        Set<String> live = labels.known().keySet();
+        Set<String> live = labels.byMember().keySet();
         Collection<String> present = members.get();
         return failed.stream()
                 .filter(name -> !live.contains(name) || !present.contains(name))
@@ -55,7 +55,7 @@ record GroupAddressees(
 
     @Override
     public boolean isThisMember(String nameOrLabel) {
-        return self.equals(nameOrLabel) || labels.isOwn(nameOrLabel);
+        return self.equals(nameOrLabel) || labels.hasLabel(nameOrLabel);
     }
 
     @Override

@@ -50,12 +50,12 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     }
 
     @Override
-    public List<String> unreachable() {
+    public List<String> unreachableMembers() {
         return member.unreachable.names();
     }
 
     @Override
-    public List<String> vanished() {
+    public List<String> vanishedMembers() {
         return member.members.vanished().stream().map(NodeId::name).toList();
     }
 
@@ -82,7 +82,7 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     }
 
     @Override
-    public Optional<SavedBytes> saved(String transferName) {
-        return member.history.get().lastSaved(transferName);
+    public Optional<SavedBytes> savedBytes(String transferName) {
+        return member.history.get().lastSavedBytes(transferName);
     }
 }

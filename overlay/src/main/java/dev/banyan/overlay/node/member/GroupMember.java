@@ -29,7 +29,7 @@ import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.files.fetch.FetchRequests;
 import dev.banyan.overlay.files.fetch.Fetches;
@@ -77,7 +77,7 @@ public final class GroupMember implements Group {
 
     private GroupMember(MemberFeatures features) {
         this.features = features;
-        this.joined = Callbacks.handOver(features.lifecycle.joined().thenApply(done -> this));
+        this.joined = Callbacks.onCallbackThread(features.lifecycle.joined().thenApply(done -> this));
     }
 
     /**
@@ -150,9 +150,9 @@ public final class GroupMember implements Group {
     }
 
     /** Stops without notifying any peer, as if the process had crashed. */
-    public void cut() {
+    public void stopAbruptly() {
         features.sessions.cut();
-        features.lifecycle.closeStreams();
+        features.lifecycle.stopFeatures();
     }
 
     /** Passes the node's upload limit and cross-site limit to the group's core; 0 for no limit. */
@@ -172,7 +172,7 @@ public final class GroupMember implements Group {
 
     /** The live members whose labels this node has received. */
     public Set<String> membersWithKnownLabels() {
-        return features.labels.known().keySet();
+        return features.labels.byMember().keySet();
     }
 
     /** The link address of the given incarnation of a member, according to the member table. */
@@ -220,7 +220,7 @@ public final class GroupMember implements Group {
 
     /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */
     public CompletionStage<List<String>> unreachablePeers() {
-        return Callbacks.handOver(features.session().unreachablePeers())
+        return Callbacks.onCallbackThread(features.session().unreachablePeers())
                 .thenApply(peers -> peers.stream()
                         .filter(peer -> memberIds().contains(peer))
                         // A peer behind the NAT of another network is not expected to be dialable.
@@ -236,18 +236,18 @@ public final class GroupMember implements Group {
         return features.members.versions();
     }
 
-    public UnreachableMembers unreachable() {
+    public UnreachableMembers unreachableMembers() {
         return features.unreachable;
     }
 
     /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */
     public List<String> resolve(List<String> recipients) {
-        return features.resolve(recipients);
+        return features.resolveRecipients(recipients);
     }
 
     /** The topics that this node knows, by name. */
-    public CompletionStage<List<TopicUse>> topics() {
-        return Callbacks.handOver(features.topics.known());
+    public CompletionStage<List<TopicStatistics>> topics() {
+        return Callbacks.onCallbackThread(features.topics.known());
     }
 
     public DurableTopics durableTopics() {
@@ -259,20 +259,20 @@ public final class GroupMember implements Group {
         return features.state.tables().names();
     }
 
-    /** Asks a member for the last change of its position in the tree; see {@link Surveys#why}. Empty if the member is unknown. */
-    public Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
-        return features.surveys.why(member).map(Callbacks::handOver);
+    /** Asks a member for the last change of its position in the tree; see {@link Surveys#askLastChange}. Empty if the member is unknown. */
+    public Optional<CompletionStage<Optional<OverlayEvent>>> askLastChange(String member) {
+        return features.surveys.askLastChange(member).map(Callbacks::onCallbackThread);
     }
 
     /** Returns the download requests, for the servers of a standalone node. */
-    public FetchRequests downloads() {
+    public FetchRequests fetchRequests() {
         return fetches().requests();
     }
 
     /** Sends piped input, and calls {@code started} on the stream's thread when the transfer starts, possibly before the input ends. */
     public CompletionStage<Transfer> send(
             String fileName, Source<ByteString, ?> content, SendOptions options, Consumer<Transfer> started) {
-        return Callbacks.handOver(
+        return Callbacks.onCallbackThread(
                 sender().send(fileName, content, options, features.session().system(), started));
     }
 
@@ -306,14 +306,14 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return Callbacks.handOver(fetches().requests().fetch(uri, options));
+        return Callbacks.onCallbackThread(fetches().requests().fetch(uri, options));
     }
 
     @Override
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
         FileSender sender = sender();
         RecipientSet recipients = sender.recipients(uri.getPath(), to);
-        return Callbacks.handOver(fetches()
+        return Callbacks.onCallbackThread(fetches()
                 .preloads()
                 .preload(uri, options, recipients, to.limitBitsPerSecond())
                 .thenApply(transfer -> {
@@ -324,12 +324,12 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
-        return Callbacks.handOver(features.releases.get().ask(directory));
+        return Callbacks.onCallbackThread(features.releases.get().listVersions(directory));
     }
 
     @Override
     public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        return Callbacks.handOver(features.releases.get().rollback(directory, version, options));
+        return Callbacks.onCallbackThread(features.releases.get().rollback(directory, version, options));
     }
 
     @Override
@@ -341,7 +341,7 @@ public final class GroupMember implements Group {
         return features.usage.get();
     }
 
-    public PinSurvey pins() {
+    public PinSurvey pinSurvey() {
         return features.pins.get();
     }
 
@@ -417,7 +417,7 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TopicStats> topicStats() {
-        return Callbacks.handOver(features.topics.stats().thenApply(features.lifecycle::withEarlierTopics));
+        return Callbacks.onCallbackThread(features.topics.stats().thenApply(features.lifecycle::addEarlierStats));
     }
 
     @Override
@@ -437,7 +437,7 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<Boolean> deleteDurableName(String durableName) {
-        return Callbacks.handOver(features.durableTopics.delete(durableName));
+        return Callbacks.onCallbackThread(features.durableTopics.deleteName(durableName));
     }
 
     @Override
@@ -478,18 +478,18 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TransferTraffic> traffic(String transferId) {
-        return Callbacks.handOver(
+        return Callbacks.onCallbackThread(
                 features.traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
     }
 
     /** Measures for 1 to 9 s what holds back the slowest recipient that this node knows of; empty if none is receiving. */
     public CompletionStage<Optional<Bottleneck>> bottleneck(String transferId) {
-        return Callbacks.handOver(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
+        return Callbacks.onCallbackThread(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }
 
     /** As {@link #traffic}, with the sites of the recipients. */
     public CompletionStage<SurveyedTraffic> surveyTraffic(String transferId) {
-        return Callbacks.handOver(features.traffic.get().ask(transferId, sites()));
+        return Callbacks.onCallbackThread(features.traffic.get().ask(transferId, sites()));
     }
 
     @Override
@@ -499,17 +499,17 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
-        return Callbacks.handOver(features.roundTrips.to(features.members.all()));
+        return Callbacks.onCallbackThread(features.roundTrips.to(features.members.all()));
     }
 
     @Override
     public CompletionStage<TreeSnapshot> tree() {
-        return Callbacks.handOver(features.session().tree());
+        return Callbacks.onCallbackThread(features.session().tree());
     }
 
     @Override
     public CompletionStage<TreeSurvey> survey() {
-        return Callbacks.handOver(features.surveys.survey());
+        return Callbacks.onCallbackThread(features.surveys.survey());
     }
 
     @Override
@@ -519,8 +519,8 @@ public final class GroupMember implements Group {
                 count,
                 () -> features.members.all().size(),
                 features.surveys::memberCount,
-                features.sessions::isLeft);
-        return Callbacks.handOver(wait.await(atMost));
+                features.sessions::hasLeft);
+        return Callbacks.onCallbackThread(wait.await(atMost));
     }
 
     @Override

@@ -10,11 +10,11 @@ import dev.banyan.overlay.net.link.OfferedLink;
 /** Starts the transfers of a session when its group first has work for them. On the group's event loop. */
 final class LazyTransfers implements TransferFeature {
     private final Lazy<SessionTransfers> session;
-    private volatile boolean knowsOffers;
+    private volatile boolean areOffersKnown;
 
     LazyTransfers(Lazy<SessionTransfers> session) {
         this.session = session;
-        session.whenStarted(started -> started.transfers().offersKnown(knowsOffers));
+        session.whenStarted(started -> started.transfers().setOffersKnown(areOffersKnown));
     }
 
     private TransferFeature transfers() {
@@ -26,16 +26,16 @@ final class LazyTransfers implements TransferFeature {
     }
 
     @Override
-    public void offersKnown(boolean known) {
-        knowsOffers = known;
+    public void setOffersKnown(boolean known) {
+        areOffersKnown = known;
         if (hasStarted()) {
-            transfers().offersKnown(known);
+            transfers().setOffersKnown(known);
         }
     }
 
     @Override
-    public TransferMessage traced(TransferMessage message) {
-        return hasStarted() ? transfers().traced(message) : message;
+    public TransferMessage withTraceContext(TransferMessage message) {
+        return hasStarted() ? transfers().withTraceContext(message) : message;
     }
 
     @Override
@@ -55,8 +55,8 @@ final class LazyTransfers implements TransferFeature {
     }
 
     @Override
-    public void announced(TransferHeader header) {
-        transfers().announced(header);
+    public void transferAnnounced(TransferHeader header) {
+        transfers().transferAnnounced(header);
     }
 
     @Override

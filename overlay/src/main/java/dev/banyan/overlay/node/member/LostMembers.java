@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 
 /** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
 final class LostMembers {
-    private static final Duration KEEP = Duration.ofHours(24);
-    private static final int KEPT_MAX = 1000;
+    private static final Duration RETENTION = Duration.ofHours(24);
+    private static final int MEMBERS_MAX = 1000;
     private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
 
     /** Cluster members that have been in the group: the group can drop a failed member before the cluster does. */
@@ -40,7 +40,7 @@ final class LostMembers {
     }
 
     /** Updates the list from the members of the cluster and the names of the group's members. */
-    synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
+    synchronized void observeCluster(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
         inGroup.addAll(group);
         inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
         cluster.stream()
@@ -76,8 +76,9 @@ final class LostMembers {
 
     private void prune(Instant now) {
         lost.values()
-                .removeIf(member -> Instant.parse(member.since()).plus(KEEP).isBefore(now));
-        while (lost.size() > KEPT_MAX) {
+                .removeIf(
+                        member -> Instant.parse(member.since()).plus(RETENTION).isBefore(now));
+        while (lost.size() > MEMBERS_MAX) {
             lost.remove(lost.keySet().iterator().next());
         }
     }

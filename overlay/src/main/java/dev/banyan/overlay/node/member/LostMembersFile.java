@@ -58,20 +58,20 @@ final class LostMembersFile {
     }
 
     /** Whether exactly these members are stored. Does not block. */
-    boolean contains(List<LostMember> members) {
+    boolean isUpToDate(List<LostMember> members) {
         return members.equals(stored);
     }
 
     /** Stores the members, unless they are unchanged or the file is closed. */
     synchronized void write(List<LostMember> members) {
-        if (closed || contains(members)) {
+        if (closed || isUpToDate(members)) {
             return;
         }
         try {
             JsonFile.write(file, new Content(FORMAT, group, members));
             stored = members;
         } catch (IOException e) {
-            if (warnings.takeDue(System.nanoTime())) {
+            if (warnings.shouldLog(System.nanoTime())) {
                 LOG.warn("cannot store the unreachable members in {}: {}", file, e.toString());
             }
         }

@@ -17,7 +17,7 @@ import org.apache.pekko.Done;
  * so the root is asked rarely while this node's own member list is far too short.
  */
 final class MemberCountWait {
-    private static final Duration ASK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** The root is asked once the local member list is at most this far below the target, because the list lags behind the root's count. */
     private static final int LAG_MEMBERS = 16;
     /** The root is asked at the latest after this many skipped polls. */
@@ -28,11 +28,12 @@ final class MemberCountWait {
     private final IntSupplier listedCount;
     private final Supplier<CompletionStage<Integer>> countAtRoot;
     private final BooleanSupplier hasLeft;
-    private final Executor later = CompletableFuture.delayedExecutor(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    private final Executor pollTimer =
+            CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     private final CompletableFuture<Done> enough = new CompletableFuture<>();
-    private volatile int present;
+    private volatile int lastCount;
     /** The number of consecutive polls that did not ask the root. Needs no lock, because only one poll runs at a time. */
-    private int skipped;
+    private int skippedPolls;
 
     /**
      * @param listedCount the length of this node's member list
@@ -54,38 +55,38 @@ final class MemberCountWait {
 
     /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
     CompletableFuture<Done> await(Duration atMost) {
-        ask();
+        poll();
         return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
-            String found = "group " + group + " has " + present + " of " + wanted + " members";
+            String found = "group " + group + " has " + lastCount + " of " + wanted + " members";
             throw new OverlayException(
                     hasLeft.getAsBoolean()
                             ? found + ", and this node has left it; join it again"
-                            : "timed out after " + Durations.text(atMost) + ": " + found
+                            : "timed out after " + Durations.format(atMost) + ": " + found
                                     + "; check the logs of the missing nodes");
         });
     }
 
     private CompletionStage<Integer> count() {
         int listed = listedCount.getAsInt();
-        if (listed + LAG_MEMBERS < wanted && skipped < SKIPPED_MAX) {
-            skipped++;
+        if (listed + LAG_MEMBERS < wanted && skippedPolls < SKIPPED_MAX) {
+            skippedPolls++;
             return CompletableFuture.completedStage(listed);
         }
-        skipped = 0;
+        skippedPolls = 0;
         return countAtRoot.get();
     }
 
-    private void ask() {
+    private void poll() {
         count().whenComplete((number, failure) -> {
             if (failure == null) {
-                present = number;
+                lastCount = number;
             }
             if (failure == null && number >= wanted) {
                 enough.complete(Done.getInstance());
             } else if (hasLeft.getAsBoolean()) {
                 enough.cancel(false);
             } else if (!enough.isDone()) {
-                later.execute(this::ask);
+                pollTimer.execute(this::poll);
             }
         });
     }

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class MemberFeatures {
     /** The query by which a member announces its restricted topics, so that the other members sign their messages on those topics. */
-    private static final String SIGNED_TOPICS = QueryService.RESERVED + "signed-topics";
+    private static final String SIGNED_TOPICS = QueryService.RESERVED_PREFIX + "signed-topics";
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -110,13 +110,13 @@ final class MemberFeatures {
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
                 lifecycle::awaitsContact));
-        this.releases = new Lazy<>(
-                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
+        this.releases = new Lazy<>(() -> new Releases(
+                self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolveRecipients));
         this.sessions = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
                 host,
                 system);
-        this.members = new MemberList(state.tables(), () -> session().known());
+        this.members = new MemberList(state.tables(), () -> session().knownMembers());
         this.unreachable = new UnreachableMembers(
                 name, members, state.tables(), host.self().isEdge(), services);
         this.labels = new MemberLabels(state.tables());
@@ -155,7 +155,7 @@ final class MemberFeatures {
         TopicSettings topic = services.topic();
         if (host.signatures().canSign()) {
             state.questions().respondTo(SIGNED_TOPICS, patterns -> {
-                services.signing().require(patterns);
+                services.signing().requireSigning(patterns);
                 return CompletableFuture.completedFuture(new byte[0]);
             });
         }
@@ -202,16 +202,17 @@ final class MemberFeatures {
     private void startFeaturesOnDemand() {
         services.deployments().startOnRecord(deployments);
         QueryService queries = state.questions();
-        queries.startOnQuery(QueryService.RESERVED + "deploy-", deployments);
-        queries.startOnQuery(StateMessage.Asked.TO_ROOT + "deploy-", deployments);
-        queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
-        queries.startOnQuery(QueryService.RESERVED + "release", releases);
+        queries.startOnQuery(QueryService.RESERVED_PREFIX + "deploy-", deployments);
+        queries.startOnQuery(StateMessage.Asked.TO_ROOT_PREFIX + "deploy-", deployments);
+        queries.startOnQuery(QueryService.RESERVED_PREFIX + "image-", deployments);
+        queries.startOnQuery(QueryService.RESERVED_PREFIX + "release", releases);
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
         queries.startOnQuery(StorageSurvey.TOPIC, usage);
         queries.startOnQuery(PinSurvey.PREFIX, pins);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
-        queries.respondTo(Patches.OFFER, query -> transfers().patches().offered(query));
-        queries.respondTo(Patches.REPEAT, query -> transfers().patches().repeat(query));
+        queries.respondTo(Patches.OFFER_TOPIC, query -> transfers().patches().answerOffer(query));
+        queries.respondTo(
+                Patches.REPEAT_OFFER_TOPIC, query -> transfers().patches().answerRepeatRequest(query));
     }
 
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
@@ -254,11 +255,11 @@ final class MemberFeatures {
         deployments.ifStarted().ifPresent(started -> started.memberChanged());
     }
 
-    List<String> resolve(List<String> recipients) {
-        return addressees.named(recipients);
+    List<String> resolveRecipients(List<String> recipients) {
+        return addressees.resolve(recipients);
     }
 
-    List<String> failed(List<String> recipients) {
+    List<String> failedRecipients(List<String> recipients) {
         return addressees.failed(recipients);
     }
 }

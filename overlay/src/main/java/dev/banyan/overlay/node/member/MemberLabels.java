@@ -25,7 +25,7 @@ final class MemberLabels {
     private volatile Map<String, String> ownByName = Map.of();
 
     MemberLabels(Tables tables) {
-        this.table = tables.reserved(TABLE, TopicCodec.text());
+        this.table = tables.reservedTable(TABLE, TopicCodec.text());
     }
 
     /** Replaces this member's labels. An empty set is written too: a selector with {@code !=} must distinguish "none" from "not received yet". */
@@ -41,7 +41,7 @@ final class MemberLabels {
     }
 
     /** Whether this member has a label, given as {@code role=web}. */
-    boolean isOwn(String label) {
+    boolean hasLabel(String label) {
         return own.contains(label);
     }
 
@@ -51,7 +51,7 @@ final class MemberLabels {
     }
 
     /** Returns the labels of each live member whose labels have arrived. */
-    SortedMap<String, Map<String, String>> known() {
+    SortedMap<String, Map<String, String>> byMember() {
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         table.all().stream()
                 .filter(MemberValue::alive)
@@ -60,7 +60,7 @@ final class MemberLabels {
     }
 
     /** Replaces the labels among the recipients by the names of the members that have them. See {@link Recipients#resolve}. */
-    List<String> named(List<String> recipients) {
-        return Recipients.resolve(recipients, known());
+    List<String> selectedBy(List<String> recipients) {
+        return Recipients.resolve(recipients, byMember());
     }
 }

@@ -30,7 +30,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
      */
     private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */
-    private volatile Optional<TopicStats> earlierTopics = Optional.empty();
+    private volatile Optional<TopicStats> earlierStats = Optional.empty();
 
     /** @param features is not used during construction */
     MemberLifecycle(MemberFeatures features, GroupHost host) {
@@ -42,7 +42,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     void onEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged moved) {
-            moved.to().ifPresent(parent -> storesDiscovered = features.durableTopics.discover(parent));
+            moved.to().ifPresent(parent -> storesDiscovered = features.durableTopics.discoverStores(parent));
             if (awaitsContact) {
                 firstDiscovery = storesDiscovered.toCompletableFuture();
             }
@@ -73,16 +73,16 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         if (!awaitsContact && firstDiscovery.isDone()) {
             return GroupContact.ESTABLISHED;
         }
-        return features.sessions.isLeft() ? GroupContact.MISSED : GroupContact.AWAITED;
+        return features.sessions.hasLeft() ? GroupContact.MISSED : GroupContact.AWAITED;
     }
 
-    TopicStats withEarlierTopics(TopicStats now) {
-        return earlierTopics.map(earlier -> TopicTotals.sum(earlier, now)).orElse(now);
+    TopicStats addEarlierStats(TopicStats now) {
+        return earlierStats.map(earlier -> TopicTotals.sum(earlier, now)).orElse(now);
     }
 
     @Override
     public void failing() {
-        features.topics.stats().thenAccept(last -> earlierTopics = Optional.of(withEarlierTopics(last)));
+        features.topics.stats().thenAccept(last -> earlierStats = Optional.of(addEarlierStats(last)));
     }
 
     @Override
@@ -97,16 +97,16 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     @Override
     public void stable() {
-        features.history.ifStarted().ifPresent(started -> started.interruptionOver());
+        features.history.ifStarted().ifPresent(started -> started.endUnresumedTransfers());
     }
 
     @Override
     public void ended() {
         features.state.tables().close();
-        closeStreams();
+        stopFeatures();
     }
 
-    void closeStreams() {
+    void stopFeatures() {
         stopDeployments();
         CompletableFuture<Void> unused = features.durableTopics.stop();
         features.history.whenStarted(started -> started.close());
@@ -115,7 +115,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     /** See {@link DeploymentService#stop}. */
     void stopDeployments() {
-        features.services.deployments().forget(features.deployments);
+        features.services.deployments().cancelStartOnRecord(features.deployments);
         features.deployments.whenStarted(started -> started.stop());
     }
 }

@@ -85,7 +85,7 @@ final class MemberList {
 
     /** The labels of a member that is in the group or has {@link #vanished}; empty if they have not arrived. */
     Optional<Map<String, String>> lastLabels(String member) {
-        return tables.reserved(SiteSettings.TABLE, TopicCodec.text())
+        return tables.reservedTable(SiteSettings.TABLE, TopicCodec.text())
                 .get(member)
                 .map(entry -> LabelText.decode(entry.value()));
     }
@@ -101,7 +101,7 @@ final class MemberList {
     }
 
     private Optional<MemberEntry> entryOf(NodeId member) {
-        return tables.reserved(MemberEntry.TABLE, TopicCodec.bytes())
+        return tables.reservedTable(MemberEntry.TABLE, TopicCodec.bytes())
                 .get(member.name())
                 .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
                 .filter(entry -> entry.id().equals(member));

@@ -14,14 +14,14 @@ final class MemberSites {
     private record Snapshot(long revision, SortedMap<String, String> sites) {}
 
     private final Tables tables;
-    private final SiteSettings label;
+    private final SiteSettings siteSettings;
     private final LongSupplier memberRevision;
     private final LongSupplier labelRevision;
     private volatile @Nullable Snapshot snapshot;
 
-    MemberSites(Tables tables, SiteSettings label) {
+    MemberSites(Tables tables, SiteSettings siteSettings) {
         this.tables = tables;
-        this.label = label;
+        this.siteSettings = siteSettings;
         this.memberRevision = tables.revisionOf(MemberEntry.TABLE);
         this.labelRevision = tables.revisionOf(SiteSettings.TABLE);
     }
@@ -46,7 +46,7 @@ final class MemberSites {
                 (entry, alive) -> entry.value()
                         .filter(value -> alive)
                         .ifPresent(value ->
-                                sites.put(entry.owner(), label.of(value).path())));
+                                sites.put(entry.owner(), siteSettings.of(value).path())));
         tables.forEach(
                 MemberEntry.TABLE,
                 (entry, alive) -> entry.value()

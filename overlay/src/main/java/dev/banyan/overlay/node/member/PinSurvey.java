@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * change pins, just as any member may preload files. Thread-safe; no method blocks.
  */
 public final class PinSurvey {
-    static final String PREFIX = QueryService.RESERVED + "pin-";
+    static final String PREFIX = QueryService.RESERVED_PREFIX + "pin-";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -48,7 +48,7 @@ public final class PinSurvey {
      * The most pins whose pages may be partly received. Beyond this number, or beyond {@link Pins#ENTRIES_MAX} entries in total, the
      * oldest such pin is dropped, and its next page is refused.
      */
-    private static final int ARRIVING_MAX = 16;
+    private static final int PARTIAL_PINS_MAX = 16;
 
     /** Part of a pin that has {@code count} entries in total: consecutive entries, starting at {@code offset}. */
     record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
@@ -62,19 +62,21 @@ public final class PinSurvey {
     record Reply(String refusal, int percent) {}
 
     private final String self;
-    private final Supplier<Optional<Pins>> own;
+    private final Supplier<Optional<Pins>> ownPins;
     private final Questions<Page, Reply> pinning;
     private final Questions<String, Boolean> unpinning;
     private final Questions<String, Listing> listing;
-    private final Map<Long, Map<String, Long>> arriving = new LinkedHashMap<>();
+    private final Map<Long, Map<String, Long>> partialPins = new LinkedHashMap<>();
 
-    /** @param own returns this node's pins, or empty if this node has no cache; may block */
-    PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> own) {
+    /** @param ownPins returns this node's pins, or empty if this node has no cache; may block */
+    PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> ownPins) {
         this.self = self;
-        this.own = own;
-        this.pinning = queries.reserved(PREFIX + "add", TopicCodec.cbor(Page.class), TopicCodec.cbor(Reply.class));
-        this.unpinning = queries.reserved(PREFIX + "remove", TopicCodec.text(), TopicCodec.cbor(Boolean.class));
-        this.listing = queries.reserved(PREFIX + "list", TopicCodec.text(), TopicCodec.cbor(Listing.class));
+        this.ownPins = ownPins;
+        this.pinning =
+                queries.reservedQuestions(PREFIX + "add", TopicCodec.cbor(Page.class), TopicCodec.cbor(Reply.class));
+        this.unpinning =
+                queries.reservedQuestions(PREFIX + "remove", TopicCodec.text(), TopicCodec.cbor(Boolean.class));
+        this.listing = queries.reservedQuestions(PREFIX + "list", TopicCodec.text(), TopicCodec.cbor(Listing.class));
         pinning.answer(this::receive);
         unpinning.answer(this::unpinOwn);
         listing.answer(this::listOwn);
@@ -99,10 +101,10 @@ public final class PinSurvey {
                         self, id, offset, entries.size(), new Pin(pin.name(), pin.version(), part), extend, dryRun));
             }
         }
-        return send(pages.iterator(), to, new GatheredAnswers<>(new TreeMap<>(), List.of(), List.of()));
+        return sendPages(pages.iterator(), to, new GatheredAnswers<>(new TreeMap<>(), List.of(), List.of()));
     }
 
-    private CompletionStage<GatheredAnswers<Integer>> send(
+    private CompletionStage<GatheredAnswers<Integer>> sendPages(
             Iterator<Page> pages, List<String> to, GatheredAnswers<Integer> before) {
         if (!pages.hasNext()) {
             return CompletableFuture.completedFuture(before);
@@ -118,7 +120,7 @@ public final class PinSurvey {
             // A silent member would delay every further page.
             return percents.isEmpty()
                     ? CompletableFuture.completedFuture(after)
-                    : send(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), after);
+                    : sendPages(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), after);
         });
     }
 
@@ -167,20 +169,20 @@ public final class PinSurvey {
 
     private synchronized Reply receive(Page page) {
         // A member without a cache does not refuse here: the subsequent transfer fails on it, and reports the reason.
-        Optional<Pins> pins = own.get().filter(any -> !page.source().equals(self));
+        Optional<Pins> pins = ownPins.get().filter(any -> !page.source().equals(self));
         if (pins.isEmpty()) {
             return new Reply("", 0);
         }
-        Map<String, Long> entries = Objects.requireNonNullElseGet(arriving.remove(page.id()), HashMap::new);
+        Map<String, Long> entries = Objects.requireNonNullElseGet(partialPins.remove(page.id()), HashMap::new);
         if (entries.size() != page.offset() || page.count() > Pins.ENTRIES_MAX) {
             return new Reply("a part of the request was lost; repeat the command", 0);
         }
         entries.putAll(page.part().entries());
         if (entries.size() < page.count()) {
-            arriving.put(page.id(), entries);
-            while (arriving.size() > ARRIVING_MAX
-                    || arriving.values().stream().mapToInt(Map::size).sum() > Pins.ENTRIES_MAX) {
-                arriving.remove(arriving.keySet().iterator().next());
+            partialPins.put(page.id(), entries);
+            while (partialPins.size() > PARTIAL_PINS_MAX
+                    || partialPins.values().stream().mapToInt(Map::size).sum() > Pins.ENTRIES_MAX) {
+                partialPins.remove(partialPins.keySet().iterator().next());
             }
             return new Reply("", 0);
         }
@@ -193,7 +195,7 @@ public final class PinSurvey {
     }
 
     private boolean unpinOwn(String name) {
-        Optional<Pins> pins = own.get();
+        Optional<Pins> pins = ownPins.get();
         try {
             return pins.isPresent() && pins.get().unpin(name);
         } catch (IOException e) {
@@ -202,7 +204,7 @@ public final class PinSurvey {
     }
 
     private Listing listOwn(String prefix) {
-        List<Pins.Summary> all = own.get().map(pins -> pins.list(prefix)).orElse(List.of());
+        List<Pins.Summary> all = ownPins.get().map(pins -> pins.list(prefix)).orElse(List.of());
         int count = 0;
         for (int bytes = 0; count < all.size() && bytes < LISTING_BYTES; count++) {
             bytes += SUMMARY_BYTES

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * which are queried on demand. Any thread.
  */
 final class RoundTrips {
-    private static final String TOPIC = QueryService.RESERVED + "coordinate";
+    private static final String TOPIC = QueryService.RESERVED_PREFIX + "coordinate";
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /** The query's own timer runs late on a node that is short of CPU time. After this much real time, only the measured times are returned. */
     private static final Duration REAL_TIME_MAX = Duration.ofMillis(1500);
@@ -37,9 +37,9 @@ final class RoundTrips {
     /** @param group returns the context of the current session */
     RoundTrips(QueryService queries, Supplier<GroupContext> group) {
         queries.leaveUnsigned(TOPIC);
-        this.coordinates = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
+        this.coordinates = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
-        coordinates.answerLater(question -> askTree(Attachment::coordinate));
+        coordinates.answerLater(question -> readTree(Attachment::coordinate));
     }
 
     /**
@@ -50,10 +50,10 @@ final class RoundTrips {
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
             // Request the measured times first, so that this task does not queue behind the responses to the query.
-            CompletableFuture<SortedMap<String, RoundTrip>> measured = askTree(tree -> to(members, Map.of(), tree));
+            CompletableFuture<SortedMap<String, RoundTrip>> measured = readTree(tree -> to(members, Map.of(), tree));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
                     .ask("", QUERY_TIMEOUT)
-                    .thenCompose(answers -> askTree(tree -> to(members, answers.byMember(), tree)))
+                    .thenCompose(answers -> readTree(tree -> to(members, answers.byMember(), tree)))
                     .toCompletableFuture();
             return measured.thenCompose(
                     known -> all.completeOnTimeout(known, REAL_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS));
@@ -62,7 +62,7 @@ final class RoundTrips {
         }
     }
 
-    private <T> CompletableFuture<T> askTree(Function<Attachment, T> query) {
+    private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
         GroupContext current = group.get();
         return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }

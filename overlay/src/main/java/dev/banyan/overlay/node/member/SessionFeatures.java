@@ -23,9 +23,9 @@ record SessionFeatures(
 
     /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */
     void applyLimits(LongSupplier upBitsPerSecond, LongSupplier crossSiteBitsPerSecond) {
-        group.enqueue(() -> group.tell((core, now) -> {
-            core.upLimited(now, upBitsPerSecond.getAsLong());
-            core.crossSiteLimited(now, crossSiteBitsPerSecond.getAsLong());
+        group.enqueue(() -> group.tellCore((core, now) -> {
+            core.setUploadLimit(now, upBitsPerSecond.getAsLong());
+            core.setCrossSiteLimit(now, crossSiteBitsPerSecond.getAsLong());
         }));
     }
 

@@ -29,7 +29,7 @@ final class SessionSignatures implements StateSignatures {
     private final EntrySeals seals;
     private final UnsignedMembers unsigned;
     /** Counts the changes of the credentials and revocations. Any thread. */
-    private final AtomicLong changes = new AtomicLong();
+    private final AtomicLong trustChanges = new AtomicLong();
 
     private List<X509Certificate> chain;
     private List<X509Certificate> trusted;
@@ -43,8 +43,8 @@ final class SessionSignatures implements StateSignatures {
         this.chain = signatures.tls().signer().chain();
         this.trusted = signatures.tls().trust().trusted();
         Runnable changed = () -> {
-            changes.incrementAndGet();
-            group.later(this::review);
+            trustChanges.incrementAndGet();
+            group.runOnLoop(this::reviewTrust);
         };
         signatures.tls().watch(changed, group.ended());
         signatures.tls().trust().watch(changed, group.ended());
@@ -62,9 +62,9 @@ final class SessionSignatures implements StateSignatures {
 
     @Override
     public void verify(List<Entry> signed) {
-        long changesBefore = changes.get();
+        long changesBefore = trustChanges.get();
         offLoop(() -> seals.verify(signed), verdicts -> {
-            if (changes.get() != changesBefore) {
+            if (trustChanges.get() != changesBefore) {
                 verify(signed);
                 return;
             }
@@ -74,7 +74,7 @@ final class SessionSignatures implements StateSignatures {
                 }
             }
             List<Boolean> valid = verdicts.stream().map(Verdict.VALID::equals).toList();
-            group.tell((core, now) -> core.state(now, state -> state.verified(now, valid)));
+            group.tellCore((core, now) -> core.state(now, state -> state.verified(now, valid)));
         });
     }
 
@@ -86,24 +86,27 @@ final class SessionSignatures implements StateSignatures {
 
     @Override
     public void rejected(String owner, String reason) {
-        signatures.rejected(
-                Kind.STATE, 1, "state of " + UnsignedMembers.printable(owner) + " in group " + group.name(), reason);
+        signatures.recordRejections(
+                Kind.STATE,
+                1,
+                "state of " + UnsignedMembers.printableName(owner) + " in group " + group.name(),
+                reason);
     }
 
     /** Signs again after a renewal, and drops the entries of certificates that are no longer accepted. */
-    private void review() {
+    private void reviewTrust() {
         if (reviewing) {
             return;
         }
         reviewing = true;
-        long changesBefore = changes.get();
+        long changesBefore = trustChanges.get();
         List<X509Certificate> nowChain = signatures.tls().signer().chain();
         List<X509Certificate> nowTrusted = signatures.tls().trust().trusted();
         boolean isRenewed = !nowChain.equals(chain);
         boolean hasLostAuthority = !nowTrusted.containsAll(trusted);
         chain = nowChain;
         trusted = nowTrusted;
-        group.tell((core, now) -> core.state(now, state -> {
+        group.tellCore((core, now) -> core.state(now, state -> {
             if (isRenewed) {
                 state.certificateChanged(now);
             }
@@ -112,21 +115,21 @@ final class SessionSignatures implements StateSignatures {
                     () -> authors.stream()
                             .filter(author -> seals.isDistrusted(author, hasLostAuthority))
                             .collect(Collectors.toSet()),
-                    distrusted -> reviewed(distrusted, changesBefore));
+                    distrusted -> finishReview(distrusted, changesBefore));
         }));
     }
 
-    private void reviewed(Set<Author> distrusted, long changesBefore) {
-        group.tell((core, now) -> core.state(now, state -> state.trustChanged(now, distrusted)));
+    private void finishReview(Set<Author> distrusted, long changesBefore) {
+        group.tellCore((core, now) -> core.state(now, state -> state.trustChanged(now, distrusted)));
         reviewing = false;
-        if (changes.get() != changesBefore) {
-            review();
+        if (trustChanges.get() != changesBefore) {
+            reviewTrust();
         }
     }
 
     /** Runs {@code work} on a pool, and passes its result to {@code then} on the event loop. An exception fails the session. */
     private <T> void offLoop(Supplier<T> work, Consumer<T> then) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(work, Callbacks.POOL);
-        var unused = result.whenComplete((value, failure) -> group.later(() -> then.accept(result.join())));
+        var unused = result.whenComplete((value, failure) -> group.runOnLoop(() -> then.accept(result.join())));
     }
 }

@@ -52,7 +52,7 @@ final class SessionTransfers {
                 transfers,
                 new KnownMembers(parts.member(), group.host()),
                 parts.releases().stamps(),
-                parts.releases().retention(),
+                parts.releases().preflight(),
                 patches.offers()));
     }
 
@@ -86,12 +86,12 @@ final class SessionTransfers {
 
         @Override
         public List<String> resolve(List<String> recipients) {
-            return member.labels.named(recipients);
+            return member.labels.selectedBy(recipients);
         }
 
         @Override
         public List<String> unreachable(List<String> recipients) {
-            return member.failed(recipients);
+            return member.failedRecipients(recipients);
         }
     }
 }

@@ -30,7 +30,7 @@ final class StateBinding implements QueryService.Group {
     /** @param member is not used during construction */
     StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
         this.member = member;
-        this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
+        this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.onCallbackThread(put(table, value)));
         this.questions = new QueryService(valueBytesMax, this, signatures);
     }
 
@@ -49,14 +49,14 @@ final class StateBinding implements QueryService.Group {
 
     /** Returns the sorted names of the other members that have no signed entry in the member table. */
     List<String> unsignedMembers() {
-        return unsigned.among(member.members.names(), member.self, tables);
+        return unsigned.find(member.members.names(), member.self, tables);
     }
 
     private CompletionStage<Done> put(String table, Optional<Value> value) {
         GroupContext group = member.context();
         long millis = Instant.now().toEpochMilli();
         return group.ask(written -> {
-            group.tell((core, now) -> core.put(now, table, millis, value)
+            group.tellCore((core, now) -> core.put(now, table, millis, value)
                     .ifPresentOrElse(
                             reason -> written.completeExceptionally(new OverlayException(
                                     "cannot write to table " + table + " of group " + group.name() + ": " + reason)),
@@ -64,19 +64,19 @@ final class StateBinding implements QueryService.Group {
             if (!written.isDone()) {
                 // The session is over, so the core did not run.
                 written.completeExceptionally(
-                        new OverlayException(member.sessions.isLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+                        new OverlayException(member.sessions.hasLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
             }
         });
     }
 
     private void tell(GroupContext.CoreInput input) {
         GroupContext group = member.context();
-        group.later(() -> group.tell(input));
+        group.runOnLoop(() -> group.tellCore(input));
     }
 
     @Override
     public void ask(StateMessage.Asked question, Collection<String> members) {
-        if (member.sessions.isLeft()) {
+        if (member.sessions.hasLeft()) {
             throw new OverlayException("this node has left group " + member.name + "; join it again");
         }
         tell((core, now) -> core.ask(now, question, members));
@@ -84,13 +84,14 @@ final class StateBinding implements QueryService.Group {
 
     @Override
     public void answered(long id, Optional<Value> answer) {
-        tell((core, now) -> core.state(now, state -> state.queries().answered(now, id, answer, Optional.empty())));
+        tell((core, now) ->
+                core.state(now, state -> state.queries().submitOwnResponse(now, id, answer, Optional.empty())));
     }
 
     @Override
     public void failed(long id, String reason) {
-        tell((core, now) ->
-                core.state(now, state -> state.queries().answered(now, id, Optional.empty(), Optional.of(reason))));
+        tell((core, now) -> core.state(
+                now, state -> state.queries().submitOwnResponse(now, id, Optional.empty(), Optional.of(reason))));
     }
 
     @Override
@@ -104,17 +105,17 @@ final class StateBinding implements QueryService.Group {
     }
 
     @Override
-    public List<String> named(List<String> namesAndLabels) {
-        return member.resolve(namesAndLabels);
+    public List<String> resolveNames(List<String> namesAndLabels) {
+        return member.resolveRecipients(namesAndLabels);
     }
 
     @Override
     public List<String> unreachable(List<String> namesAndLabels) {
-        return member.failed(namesAndLabels);
+        return member.failedRecipients(namesAndLabels);
     }
 
     @Override
-    public Executor callbacks() {
+    public Executor callbackExecutor() {
         return Callbacks.POOL;
     }
 
@@ -152,21 +153,21 @@ final class StateBinding implements QueryService.Group {
 
         @Override
         public void valueRefused(Entry entry) {
-            tables.refused(entry);
+            tables.warnRefused(entry);
         }
 
         @Override
-        public void questionAsked(StateMessage.Asked question) {
-            questions.asked(question);
+        public void queryReceived(StateMessage.Asked question) {
+            questions.queryReceived(question);
         }
 
         @Override
-        public void verifyAnswers(long id, List<StateMessage.Answer> answers, boolean waveOver) {
-            questions.unverified(id, answers, waveOver);
+        public void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+            questions.verifyResponses(id, answers, waveOver);
         }
 
         @Override
-        public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
+        public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
             questions.answers(id, answers, last);
         }
     }

@@ -18,10 +18,10 @@ import java.util.function.Supplier;
  */
 final class StoppedMembers {
     /** Enough for a reboot. Machines that an autoscaler removes stop in the same way, and must not fail sends for long. */
-    static final Duration KEEP = Duration.ofMinutes(15);
+    static final Duration RETENTION = Duration.ofMinutes(15);
 
-    private static final String TABLE = Tables.RESERVED + "stopping";
-    private static final int KEPT_MAX = 1000;
+    private static final String TABLE = Tables.RESERVED_PREFIX + "stopping";
+    private static final int MEMBERS_MAX = 1000;
 
     private final Tables tables;
     private final Supplier<Set<String>> present;
@@ -39,21 +39,21 @@ final class StoppedMembers {
         this.labels = labels;
     }
 
-    void announce() {
-        var unused = tables.reserved(TABLE, TopicCodec.text()).put("signal");
+    void announceOwnStop() {
+        var unused = tables.reservedTable(TABLE, TopicCodec.text()).put("signal");
     }
 
     /** Updates the list and returns it, sorted by name. */
-    synchronized List<LostMember> observe(Instant now) {
+    synchronized List<LostMember> refresh(Instant now) {
         tables.forEach(TABLE, (entry, alive) -> {
-            if (stopped.size() < KEPT_MAX) {
+            if (stopped.size() < MEMBERS_MAX) {
                 stopped.computeIfAbsent(
                         entry.owner(), name -> new LostMember(name, now.toString(), labels.apply(name)));
             }
         });
         stopped.values()
                 .removeIf(member -> present.get().contains(member.name())
-                        || Instant.parse(member.since()).plus(KEEP).isBefore(now));
+                        || Instant.parse(member.since()).plus(RETENTION).isBefore(now));
         return List.copyOf(stopped.values());
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks members for their disk usage, and responds to such queries. The query is not signed, so it must not change anything. Thread-safe. */
 public final class StorageSurvey {
-    static final String TOPIC = QueryService.RESERVED + "storage-usage";
+    static final String TOPIC = QueryService.RESERVED_PREFIX + "storage-usage";
 
     /** Long, because each member scans all its files. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -33,7 +33,7 @@ public final class StorageSurvey {
     /** @param usage may block */
     StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
         this.usage = usage;
-        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
+        this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
         questions.answer(query -> ownUsage());
     }
 

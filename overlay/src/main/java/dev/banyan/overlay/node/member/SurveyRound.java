@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 final class SurveyRound<A> {
     /** Limits the concurrent direct requests, each of which may open a connection. */
-    static final int DIRECT_AT_ONCE_MAX = 32;
+    static final int IN_FLIGHT_MAX = 32;
 
     /** The responses by member name, and the sorted names of the expected members that did not respond. */
     record Result<A>(SortedMap<String, A> responses, List<String> silent) {}
@@ -35,7 +35,7 @@ final class SurveyRound<A> {
     private final SortedMap<String, A> responses = new TreeMap<>();
     private final CompletableFuture<Result<A>> result = new CompletableFuture<>();
     private int inFlight;
-    private boolean treeOver;
+    private boolean treeQueryEnded;
     private boolean respondedDirectly;
 
     /**
@@ -77,8 +77,8 @@ final class SurveyRound<A> {
     }
 
     /** No more responses will arrive along the tree. */
-    synchronized void treeOver() {
-        treeOver = true;
+    synchronized void treeQueryEnded() {
+        treeQueryEnded = true;
         askMissing();
     }
 
@@ -97,7 +97,7 @@ final class SurveyRound<A> {
     }
 
     private void advance() {
-        while (!result.isDone() && inFlight < DIRECT_AT_ONCE_MAX && !queued.isEmpty()) {
+        while (!result.isDone() && inFlight < IN_FLIGHT_MAX && !queued.isEmpty()) {
             NodeId member = queued.remove();
             if (missing.contains(member.name())) {
                 inFlight++;
@@ -115,8 +115,8 @@ final class SurveyRound<A> {
         }
         // Normally wait for the tree query, because members that this node does not know yet may respond. Do not wait
         // after a direct response: the tree probably cannot reach that member, so the query would time out.
-        boolean complete = missing.isEmpty() && (treeOver || respondedDirectly);
-        if (complete || (treeOver && inFlight == 0)) {
+        boolean complete = missing.isEmpty() && (treeQueryEnded || respondedDirectly);
+        if (complete || (treeQueryEnded && inFlight == 0)) {
             end();
         }
     }

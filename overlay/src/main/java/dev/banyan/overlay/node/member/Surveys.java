@@ -41,7 +41,7 @@ final class Surveys {
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
 
     /** The timeout grows only up to this number of members, which keeps a survey within the default timeout of an admin request. */
-    private static final int MEMBERS_TIMED_MAX = 1000;
+    private static final int TIMEOUT_MEMBERS_MAX = 1000;
 
     /** The most members that a survey asks directly. */
     private static final int DIRECT_MEMBERS_MAX = 5000;
@@ -56,16 +56,16 @@ final class Surveys {
     private record Kind<A>(
             String topic, Decoder<A> decoder, BiFunction<ControlSurvey, NodeId, CompletionStage<A>> askDirectly) {}
 
-    private static final Kind<TreeSurvey.Member> POSITION =
-            new Kind<>(QueryService.RESERVED + "position", SurveyCodec::position, ControlSurvey::position);
+    private static final Kind<TreeSurvey.Member> POSITION = new Kind<>(
+            QueryService.RESERVED_PREFIX + "position", SurveyCodec::decodePosition, ControlSurvey::askPosition);
     private static final Kind<Optional<OverlayEvent>> LAST_CHANGE = new Kind<>(
-            QueryService.RESERVED + "last-change",
-            (member, response) -> SurveyCodec.lastChange(response),
-            ControlSurvey::lastChange);
+            QueryService.RESERVED_PREFIX + "last-change",
+            (member, response) -> SurveyCodec.decodeLastChange(response),
+            ControlSurvey::askLastChange);
     private static final Kind<Integer> MEMBER_COUNT = new Kind<>(
-            StateMessage.Asked.TO_ROOT + "member-count",
-            (member, response) -> SurveyCodec.memberCount(response),
-            ControlSurvey::memberCount);
+            StateMessage.Asked.TO_ROOT_PREFIX + "member-count",
+            (member, response) -> SurveyCodec.decodeMemberCount(response),
+            ControlSurvey::askMemberCount);
 
     private final QueryService queries;
     private final MemberList members;
@@ -76,8 +76,8 @@ final class Surveys {
         this.queries = queries;
         this.members = members;
         this.session = session;
-        queries.respond(POSITION.topic(), () -> askTree(this::encodedPosition).thenApply(this::requireFits));
-        queries.respond(MEMBER_COUNT.topic(), () -> askTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
+        queries.respond(POSITION.topic(), () -> readTree(this::encodedPosition).thenApply(this::requireFits));
+        queries.respond(MEMBER_COUNT.topic(), () -> readTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
         queries.respond(
                 LAST_CHANGE.topic(),
                 () -> CompletableFuture.completedFuture(
@@ -100,7 +100,7 @@ final class Surveys {
      *
      * @return empty if no member of that name is known
      */
-    Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
+    Optional<CompletionStage<Optional<OverlayEvent>>> askLastChange(String member) {
         return members.all().stream()
                 .filter(node -> node.name().equals(member))
                 .max(Comparator.comparingLong(NodeId::incarnation))
@@ -113,7 +113,7 @@ final class Surveys {
     /** The number of members that a transfer would reach now. Only the root knows it, so the query travels only up the tree. */
     CompletionStage<Integer> memberCount() {
         return root().thenCompose(root -> root.isEmpty() || root.get().equals(host().self())
-                ? askTree(Surveys::countAtRoot)
+                ? readTree(Surveys::countAtRoot)
                 : askOne(MEMBER_COUNT, root.get()));
     }
 
@@ -121,7 +121,7 @@ final class Surveys {
         return ask(kind, Optional.of(member))
                 .thenApply(result -> Optional.ofNullable(result.responses().get(member.name()))
                         .orElseThrow(() -> new OverlayException(member.name() + " did not respond within "
-                                + Durations.text(timeout())
+                                + Durations.format(timeout())
                                 + "; it may be down or detached from the tree")));
     }
 
@@ -144,19 +144,19 @@ final class Surveys {
                         .thenCompose(node -> kind.askDirectly().apply(control, node)));
         try {
             queries.poll(kind.topic(), timeout, to.map(NodeId::name), answer -> received(kind, answer, round))
-                    .thenRun(round::treeOver);
+                    .thenRun(round::treeQueryEnded);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
-        unlessDone(round.result(), timeout.dividedBy(2), round::askMissing);
-        unlessDone(round.result(), timeout, round::end);
+        scheduleUnlessDone(round.result(), timeout.dividedBy(2), round::askMissing);
+        scheduleUnlessDone(round.result(), timeout, round::end);
         return round.result();
     }
 
     /** The configured timeout, extended for a large group. A survey ends earlier when all members have responded. */
     private Duration timeout() {
         Duration configured = host().settings().surveyTimeout();
-        Duration bySize = TIME_PER_MEMBER.multipliedBy(Math.min(members.all().size(), MEMBERS_TIMED_MAX));
+        Duration bySize = TIME_PER_MEMBER.multipliedBy(Math.min(members.all().size(), TIMEOUT_MEMBERS_MAX));
         return bySize.compareTo(configured) > 0 ? bySize : configured;
     }
 
@@ -168,7 +168,7 @@ final class Surveys {
     }
 
     /** Runs {@code task} after the delay, unless {@code done} completes first. */
-    private static void unlessDone(CompletableFuture<?> done, Duration delay, Runnable task) {
+    private static void scheduleUnlessDone(CompletableFuture<?> done, Duration delay, Runnable task) {
         var unused = done.thenApply(result -> false)
                 .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
                 .thenAccept(isDue -> {
@@ -213,11 +213,11 @@ final class Surveys {
     }
 
     private CompletableFuture<Optional<NodeId>> root() {
-        return askTree(tree -> tree.root().map(Member::id))
+        return readTree(tree -> tree.root().map(Member::id))
                 .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private <T> CompletableFuture<T> askTree(Function<Attachment, T> query) {
+    private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
         GroupContext current = session.get().context();
         return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * other sites, which stands in for the report of a recipient that has failed or restarted. Any thread.
  */
 final class TrafficSurvey {
-    static final String TOPIC = QueryService.RESERVED + "transfer-links";
+    static final String TOPIC = QueryService.RESERVED_PREFIX + "transfer-links";
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
 
     /** Shorter than the default timeout of an admin request. */
@@ -53,11 +53,11 @@ final class TrafficSurvey {
     private static final String INCARNATION = "incarnation ";
 
     private final Questions<String, String> questions;
-    private final IntSupplier members;
+    private final IntSupplier memberCount;
 
-    TrafficSurvey(QueryService queries, TransferHistory history, IntSupplier members, LongSupplier incarnation) {
-        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.text());
-        this.members = members;
+    TrafficSurvey(QueryService queries, TransferHistory history, IntSupplier memberCount, LongSupplier incarnation) {
+        this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.text());
+        this.memberCount = memberCount;
         questions.answerLater(id -> CompletableFuture.completedStage(id)
                 .thenApply(TransferId::parse)
                 .thenApply(parsed -> encode(
@@ -88,9 +88,9 @@ final class TrafficSurvey {
     /** See {@link dev.banyan.overlay.Group#traffic}. */
     CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
         TransferId id = parse(transferId);
-        Duration bySize = TIME_PER_MEMBER.multipliedBy(members.getAsInt());
+        Duration bySize = TIME_PER_MEMBER.multipliedBy(memberCount.getAsInt());
         Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, bySize))));
-        return questions.ask(id.toString(), timeout).thenApply(answers -> traffic(answers, liveSites));
+        return questions.ask(id.toString(), timeout).thenApply(answers -> mergeResponses(answers, liveSites));
     }
 
     /** Parses a transfer ID from the application. Throws {@link OverlayException} if it is malformed. */
@@ -102,7 +102,7 @@ final class TrafficSurvey {
         }
     }
 
-    static SurveyedTraffic traffic(GatheredAnswers<String> answers, SortedMap<String, String> liveSites) {
+    static SurveyedTraffic mergeResponses(GatheredAnswers<String> answers, SortedMap<String, String> liveSites) {
         SortedMap<TransferTraffic.Link, Long> bytes = new TreeMap<>(Comparator.comparing(TransferTraffic.Link::to)
                 .thenComparing(TransferTraffic.Link::from)
                 .thenComparing(TransferTraffic.Link::crossesSites));

@@ -64,7 +64,7 @@ public final class UnreachableMembers {
                         .map(node ->
                                 new LostMember(node.name(), Instant.now().toString(), members.lastLabels(node.name())))
                 : Stream.empty();
-        return Stream.of(lost.all().stream(), recent, stopped.observe(Instant.now()).stream())
+        return Stream.of(lost.all().stream(), recent, stopped.refresh(Instant.now()).stream())
                 .flatMap(Function.identity())
                 .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
                 .filter(member -> !isRevoked(member, revocations.apply(member.name())))
@@ -88,18 +88,18 @@ public final class UnreachableMembers {
 
     /** Tells the other members that this node is about to stop, and may return soon. Call before it leaves. */
     public void announceStop() {
-        stopped.announce();
+        stopped.announceOwnStop();
     }
 
     /** Records failed and returned core nodes. Only for a core node. */
     public void observeCluster(ClusterView cluster) {
-        lost.observe(Instant.now(), cluster.members(), members.names());
+        lost.observeCluster(Instant.now(), cluster.members(), members.names());
         save();
     }
 
     /** Records the failed and returned members that are not in this node's cluster. */
     public void observeTable() {
-        var unused = stopped.observe(Instant.now());
+        var unused = stopped.refresh(Instant.now());
         if (!lost.isEmpty() || members.hasVanished()) {
             lost.observeTable(Instant.now(), outsideCluster(members.vanished()), outsideCluster(members.all()));
         }
@@ -115,7 +115,7 @@ public final class UnreachableMembers {
 
     /** Writes the list on the disk pool if it has changed. The next observation repeats a write that is skipped or fails. */
     private void save() {
-        if (file.isEmpty() || file.get().contains(lost.all()) || !saving.compareAndSet(false, true)) {
+        if (file.isEmpty() || file.get().isUpToDate(lost.all()) || !saving.compareAndSet(false, true)) {
             return;
         }
         boolean accepted = disk.offer(() -> {

@@ -18,7 +18,7 @@ final class UnsignedMembers {
     private final Set<String> rejected = new LinkedHashSet<>();
 
     /** Returns a name that a neighbour has claimed, in a form that is safe to log. */
-    static String printable(String owner) {
+    static String printableName(String owner) {
         return Names.NODE.matcher(owner).matches() ? owner : "a node with an invalid name";
     }
 
@@ -36,7 +36,7 @@ final class UnsignedMembers {
     }
 
     /** Returns, sorted, the other members that have no signed entry, and the owners of rejected entries. */
-    synchronized List<String> among(Collection<String> members, String self, Tables tables) {
+    synchronized List<String> find(Collection<String> members, String self, Tables tables) {
         Set<String> unsigned = new TreeSet<>(members);
         unsigned.addAll(rejected);
         unsigned.remove(self);

@@ -82,12 +82,12 @@ final class DependencyFilter
                         || !OWN_NETTY_MODULES.containsAll(
                                 Version.identify(loader).keySet());
             case BOOT_3_JACKSON ->
-                usesJackson2()
+                appUsesJackson2()
                         // Actuator depends on the same modules as Banyan.
                         || isPresent("org.springframework.boot.actuate.endpoint.annotation.Endpoint")
                         || (isPresent("org.springframework.http.converter.HttpMessageConverter")
                                 && !hasReplacedJackson());
-            case BOOT_4_JACKSON_2 -> usesJackson2() || !isPresent("tools.jackson.databind.ObjectMapper");
+            case BOOT_4_JACKSON_2 -> appUsesJackson2() || !isPresent("tools.jackson.databind.ObjectMapper");
             default -> true;
         };
     }
@@ -98,7 +98,7 @@ final class DependencyFilter
                 && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));
     }
 
-    private boolean usesJackson2() {
+    private boolean appUsesJackson2() {
         return isSet("spring.http.converters.preferred-json-mapper")
                 || isSet("spring.mvc.converters.preferred-json-mapper")
                 || isSet("spring.http.codecs.preferred-json-mapper")

@@ -31,29 +31,29 @@ public final class LoopClock implements NodeClock {
     private record Key(EventLoop loop, long tickNanos) {}
 
     /** Ties a started clock to its ticker. {@code before} holds the loop's pauses before this node started. */
-    private record Following(Ticker ticker, LinkService links, RunningClock.Pauses before, long offsetNanos) {}
+    private record Binding(Ticker ticker, LinkService links, RunningClock.Pauses before, long offsetNanos) {}
 
     private final long tickNanos;
-    private final Consumer<Duration> paused;
-    private volatile @Nullable Following following;
+    private final Consumer<Duration> onPause;
+    private volatile @Nullable Binding binding;
 
     /** The total time for which the clock was stopped while it followed the loop. Set by {@link #stop}. */
-    private volatile long lostNanos;
+    private volatile long pausedNanos;
 
     /**
      * @param pause the clock stops when the loop has not ticked for this long
-     * @param paused receives the length of each such stop, on an event loop
+     * @param onPause receives the length of each such stop, on an event loop
      */
-    public LoopClock(Duration pause, Consumer<Duration> paused) {
+    public LoopClock(Duration pause, Consumer<Duration> onPause) {
         this.tickNanos = pause.toNanos() / 2;
-        this.paused = paused;
+        this.onPause = onPause;
     }
 
     @Override
     public long getAsLong() {
-        Following current = following;
+        Binding current = binding;
         return current == null
-                ? SOURCE.getAsLong() - lostNanos
+                ? SOURCE.getAsLong() - pausedNanos
                 : current.ticker().progress.time(SOURCE) + current.offsetNanos();
     }
 
@@ -62,7 +62,7 @@ public final class LoopClock implements NodeClock {
         synchronized (TICKERS) {
             Ticker ticker = TICKERS.computeIfAbsent(new Key(links.groupLoop(), tickNanos), Ticker::new);
             long loopNanos = ticker.progress.time(SOURCE);
-            following = new Following(ticker, links, ticker.progress.pauses(), SOURCE.getAsLong() - loopNanos);
+            binding = new Binding(ticker, links, ticker.progress.pauses(), SOURCE.getAsLong() - loopNanos);
             ticker.clocks.add(this);
             if (ticker.clocks.size() == 1) {
                 ticker.schedule(0);
@@ -73,10 +73,10 @@ public final class LoopClock implements NodeClock {
     @Override
     public void stop() {
         synchronized (TICKERS) {
-            Following current = following;
+            Binding current = binding;
             if (current != null) {
-                lostNanos = SOURCE.getAsLong() - getAsLong();
-                following = null;
+                pausedNanos = SOURCE.getAsLong() - getAsLong();
+                binding = null;
                 current.ticker().clocks.remove(this);
                 if (current.ticker().clocks.isEmpty()) {
                     TICKERS.remove(current.ticker().key);
@@ -87,7 +87,7 @@ public final class LoopClock implements NodeClock {
 
     @Override
     public RunningClock.Pauses pauses() {
-        Following current = following;
+        Binding current = binding;
         if (current == null) {
             return new RunningClock.Pauses(0, 0);
         }
@@ -99,12 +99,12 @@ public final class LoopClock implements NodeClock {
 
     @Override
     public boolean isStarved() {
-        Following current = following;
+        Binding current = binding;
         return current != null && current.ticker().progress.isStarved();
     }
 
     private boolean isIdle() {
-        Following current = following;
+        Binding current = binding;
         return current == null || current.links().isIdle();
     }
 
@@ -121,19 +121,19 @@ public final class LoopClock implements NodeClock {
 
         void schedule(long delayNanos) {
             try {
-                var unused = key.loop().schedule(this::due, delayNanos, TimeUnit.NANOSECONDS);
+                var unused = key.loop().schedule(this::onTickDue, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The node is stopping, and its clock stops following the loop next.
             }
         }
 
         /** Unless the nodes are idle, a tick also passes through a link event loop, because those loops carry control messages and accept connections. */
-        private void due() {
+        private void onTickDue() {
             boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
-            Optional<Following> any = clocks.stream().findFirst().map(clock -> clock.following);
+            Optional<Binding> any = clocks.stream().findFirst().map(clock -> clock.binding);
             try {
                 if (!idle && any.isPresent()) {
-                    any.get().links().anyLoop().execute(() -> tick(false));
+                    any.get().links().randomFileLoop().execute(() -> tick(false));
                     return;
                 }
             } catch (RejectedExecutionException e) {
@@ -148,7 +148,7 @@ public final class LoopClock implements NodeClock {
             clocks.stream().findFirst().ifPresent(first -> {
                 schedule(periodNanos);
                 if (stoppedNanos > key.tickNanos()) {
-                    first.paused.accept(Duration.ofNanos(stoppedNanos));
+                    first.onPause.accept(Duration.ofNanos(stoppedNanos));
                 }
             });
         }

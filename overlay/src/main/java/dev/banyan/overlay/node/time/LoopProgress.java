@@ -50,7 +50,7 @@ final class LoopProgress {
                 : new RunningClock.Pauses(
                         known.pauses().count() + 1, known.pauses().nanos() + stoppedNanos);
         state = new State(Math.max(known.stopsNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
-        starvation.ticked(nowNanos, dueNanos);
+        starvation.recordTick(nowNanos, dueNanos);
         dueNanos = nowNanos + periodNanos;
         return stoppedNanos;
     }

@@ -32,7 +32,7 @@ public final class PauseLog {
      *
      * @param nowNanos monotonic time, from the same source for all nodes
      */
-    public synchronized void paused(long nowNanos, Duration pause) {
+    public synchronized void recordPause(long nowNanos, Duration pause) {
         long newNanos = hasSeenPause ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
         if (newNanos <= 0) {
             return;
@@ -44,20 +44,20 @@ public final class PauseLog {
         hasSeenPause = true;
         pauseEndNanos = nowNanos;
         windowPausedNanos += newNanos;
-        if (windowPausedNanos >= EXCESSIVE.toNanos() && warnings.takeDue(nowNanos)) {
+        if (windowPausedNanos >= EXCESSIVE.toNanos() && warnings.shouldLog(nowNanos)) {
             LOG.warn(
                     "this process was paused for {} of the last {}, which delays its messages and transfers;"
                             + " check the host for CPU overload and swapping, and the JVM for a full heap",
-                    Durations.rounded(Duration.ofNanos(windowPausedNanos)),
-                    Durations.rounded(Duration.ofNanos(nowNanos - windowStartNanos)));
+                    Durations.formatRounded(Duration.ofNanos(windowPausedNanos)),
+                    Durations.formatRounded(Duration.ofNanos(nowNanos - windowStartNanos)));
             return;
         }
         String text = "this process was paused for {} (garbage collection, suspension or CPU starvation);"
                 + " its timeouts are extended by that time";
         if (newNanos >= NOTICEABLE.toNanos()) {
-            LOG.info(text, Durations.rounded(pause));
+            LOG.info(text, Durations.formatRounded(pause));
         } else {
-            LOG.debug(text, Durations.rounded(pause));
+            LOG.debug(text, Durations.formatRounded(pause));
         }
     }
 }

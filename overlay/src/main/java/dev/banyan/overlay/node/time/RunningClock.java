@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 public final class RunningClock implements NodeClock {
     /** More ticks would measure a pause more exactly, but wake an idle node more often. */
-    private static final int TICKS_PER_PAUSE = 2;
+    private static final int TICKS_PER_THRESHOLD = 2;
 
     /** An idle node ticks this many times less often. Its timeouts are longer, so it can overlook a short pause. */
     private static final int IDLE_SLOWDOWN = 8;
@@ -31,8 +31,8 @@ public final class RunningClock implements NodeClock {
     private record State(long readNanos, long periodNanos, Pauses pauses) {}
 
     private final LongSupplier source;
-    private final long pauseNanos;
-    private final Consumer<Duration> paused;
+    private final long thresholdNanos;
+    private final Consumer<Duration> onPause;
     private final AtomicReference<State> state;
     private final Starvation starvation;
     private volatile boolean ticking;
@@ -45,19 +45,19 @@ public final class RunningClock implements NodeClock {
      *
      * @param source monotonic time that does not stop
      * @param pause a longer gap between reads counts as a pause
-     * @param paused receives the length of each pause, on the thread that detects it
+     * @param onPause receives the length of each pause, on the thread that detects it
      */
-    public RunningClock(LongSupplier source, Duration pause, Consumer<Duration> paused) {
+    public RunningClock(LongSupplier source, Duration pause, Consumer<Duration> onPause) {
         this.source = source;
-        this.pauseNanos = pause.toNanos();
-        this.paused = paused;
+        this.thresholdNanos = pause.toNanos();
+        this.onPause = onPause;
         this.state = new AtomicReference<>(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
         this.starvation = new Starvation(source.getAsLong());
     }
 
     /** The tick period of a busy node. */
     long tickNanos() {
-        return pauseNanos / TICKS_PER_PAUSE;
+        return thresholdNanos / TICKS_PER_THRESHOLD;
     }
 
     @Override
@@ -70,7 +70,7 @@ public final class RunningClock implements NodeClock {
         long periodNanos = idle ? IDLE_SLOWDOWN * tickNanos() : tickNanos();
         read(periodNanos);
         long nowNanos = source.getAsLong();
-        starvation.ticked(nowNanos, dueNanos);
+        starvation.recordTick(nowNanos, dueNanos);
         dueNanos = nowNanos + NodeTimer.alignedDelay(nowNanos, 1, periodNanos);
         return periodNanos;
     }
@@ -92,14 +92,14 @@ public final class RunningClock implements NodeClock {
             // Late readers agree on the pause by compare-and-set; otherwise, time could go back between two readers.
             Pauses pauses = known.pauses();
             long late = silence - known.periodNanos();
-            long pausedNanos = late > pauseNanos - tickNanos() ? late : 0;
+            long pausedNanos = late > thresholdNanos - tickNanos() ? late : 0;
             if (pausedNanos > 0) {
                 pauses = new Pauses(pauses.count() + 1, pauses.nanos() + pausedNanos);
             }
             if (state.compareAndSet(
                     known, new State(nanos, periodNanos == 0 ? known.periodNanos() : periodNanos, pauses))) {
                 if (pausedNanos > 0) {
-                    paused.accept(Duration.ofNanos(pausedNanos));
+                    onPause.accept(Duration.ofNanos(pausedNanos));
                 }
                 return nanos - pauses.nanos();
             }

@@ -12,10 +12,10 @@ final class Starvation {
     /** A node is starved while its ticks are this late on average. */
     private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
 
-    /** Each lag is capped, and enters the moving average divided by {@link #LAG_WEIGHT}, so a single pause is not starvation. */
+    /** Each lag is capped, and enters the moving average divided by {@link #LAG_DIVISOR}, so a single pause is not starvation. */
     private static final long LAG_CAP_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final int LAG_WEIGHT = 4;
+    private static final int LAG_DIVISOR = 4;
 
     /**
      * How long a node still counts as starved after its mean lag has dropped. The time doubles after a quick relapse, because
@@ -26,23 +26,23 @@ final class Starvation {
     private volatile boolean starved;
     private long meanLagNanos;
     private long holdNanos = HOLD.firstNanos();
-    private long calmFromNanos;
+    private long starvedUntilNanos;
 
     Starvation(long nowNanos) {
-        this.calmFromNanos = nowNanos - HOLD.maxNanos();
+        this.starvedUntilNanos = nowNanos - HOLD.maxNanos();
     }
 
-    void ticked(long nowNanos, long dueNanos) {
+    void recordTick(long nowNanos, long dueNanos) {
         long lagNanos = Math.max(0, nowNanos - dueNanos);
-        meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_WEIGHT;
+        meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_DIVISOR;
         if (meanLagNanos >= STARVED_LAG_NANOS) {
             if (!starved) {
-                boolean relapse = nowNanos - calmFromNanos < HOLD.maxNanos();
+                boolean relapse = nowNanos - starvedUntilNanos < HOLD.maxNanos();
                 holdNanos = relapse ? HOLD.nextNanos(holdNanos) : HOLD.firstNanos();
             }
-            calmFromNanos = nowNanos + holdNanos;
+            starvedUntilNanos = nowNanos + holdNanos;
         }
-        starved = nowNanos < calmFromNanos;
+        starved = nowNanos < starvedUntilNanos;
     }
 
     boolean isStarved() {

@@ -42,7 +42,7 @@ public final class BatchReader {
             "it is not signed; its publisher had not learned of banyan.topic.from, or a member has forged it";
 
     /** Leaves room for a full batch, and for as many messages again that a relay has inserted. */
-    private static final int HELD_MAX = 2 * BatchSignature.MESSAGES_MAX;
+    private static final int HELD_MESSAGES_MAX = 2 * BatchSignature.MESSAGES_MAX;
 
     private static final byte[] NO_BYTES = {};
 
@@ -72,7 +72,7 @@ public final class BatchReader {
     }
 
     /** Expects the next bytes to follow message {@code after}, by the sender's count. If that is not the last message read, the held messages are discarded. */
-    public void begin(long after) {
+    public void restartAfter(long after) {
         if (after != number || malformed) {
             held.clear();
             atBatchStart = after == 0;
@@ -96,7 +96,7 @@ public final class BatchReader {
 
     /** No more bytes will follow, so the held messages are unsigned. */
     public void end() {
-        dropAll(UNSIGNED);
+        rejectAll(UNSIGNED);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class BatchReader {
             int body = MessageFormat.bodyBytes(view.getInt(scanned));
             if (body > MessageFormat.BODY_BYTES_MAX) {
                 malformed = true;
-                dropAll("its stream is malformed; a member has forged or altered it");
+                rejectAll("its stream is malformed; a member has forged or altered it");
             } else if (body <= size - scanned - MessageFormat.HEADER_BYTES) {
                 read(view, MessageFormat.HEADER_BYTES + body);
             } else {
@@ -141,7 +141,7 @@ public final class BatchReader {
     }
 
     /** Rejects all that is held, including the rest of an incomplete message. */
-    void dropAll(String reason) {
+    void rejectAll(String reason) {
         int count = held.size();
         held.clear();
         atBatchStart = false;
@@ -159,9 +159,9 @@ public final class BatchReader {
     }
 
     private void read(ByteBuffer view, int length) {
-        ByteBuffer header = SignatureHeader.digest(view.slice(scanned, length), digest);
+        ByteBuffer header = SignatureHeader.updateDigest(view.slice(scanned, length), digest);
         Held message = new Held(
-                scanned, length, ByteBuffer.wrap(SignatureHeader.finish(digest, header != null)), header != null);
+                scanned, length, ByteBuffer.wrap(SignatureHeader.finishDigest(digest, header != null)), header != null);
         scanned += length;
         number++;
         if (header != null && header.hasRemaining()) {
@@ -171,7 +171,7 @@ public final class BatchReader {
         } else {
             atBatchStart = false;
             held.add(message);
-            if (held.size() > HELD_MAX) {
+            if (held.size() > HELD_MESSAGES_MAX) {
                 held.subList(0, BatchSignature.MESSAGES_MAX).clear();
                 owner.rejected(BatchSignature.MESSAGES_MAX, UNSIGNED);
             }
@@ -193,7 +193,7 @@ public final class BatchReader {
             owner.rejected(1, refusal.reason());
             return;
         }
-        @Nullable Held[] batch = takeMessagesOf(signature);
+        @Nullable Held[] batch = takeSignedMessages(signature);
         batch[batch.length - 1] = last;
         if (refusal != null) {
             atBatchStart = held.isEmpty();
@@ -210,7 +210,7 @@ public final class BatchReader {
     }
 
     /** Removes the held messages that a signature lists, and returns them by their index in the batch. */
-    private @Nullable Held[] takeMessagesOf(BatchSignature signature) {
+    private @Nullable Held[] takeSignedMessages(BatchSignature signature) {
         @Nullable Held[] batch = new @Nullable Held[signature.count()];
         int index = batch.length - 2;
         while (index >= 0

@@ -56,7 +56,7 @@ record BatchSignature(long last, byte[] digests, Proof proof) {
     }
 
     /** Returns the content to sign. The signature also covers the cluster, the group and the publisher's node name. */
-    static byte[] content(StreamId stream, long last, byte[] digests) {
+    static byte[] signedContent(StreamId stream, long last, byte[] digests) {
         return new FieldWriter()
                 .text(stream.topic())
                 .number(stream.publisher().incarnation())

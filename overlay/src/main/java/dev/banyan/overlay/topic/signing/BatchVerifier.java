@@ -22,7 +22,7 @@ public final class BatchVerifier {
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
     /** The size of the cache with which the subscriptions of a topic share one verification of each signature. */
-    private static final int REMEMBERED_MAX = 1024;
+    private static final int CACHED_CHECKS_MAX = 1024;
 
     private final String group;
     private final TopicRules publishers;
@@ -49,16 +49,16 @@ public final class BatchVerifier {
 
     /** Counts messages of a stream that is not {@linkplain #permits permitted}. */
     public void rejectedAsUnlisted(StreamId stream, int count) {
-        rejected(stream, count, unlisted(stream));
+        rejected(stream, count, unlistedReason(stream));
     }
 
-    static String unlisted(StreamId stream) {
+    static String unlistedReason(StreamId stream) {
         return "banyan.topic.from on this node does not list "
                 + stream.publisher().name() + " for the topic";
     }
 
     void rejected(StreamId stream, int count, String reason) {
-        signatures.rejected(
+        signatures.recordRejections(
                 MessageSignatures.Kind.TOPIC,
                 count,
                 "a message of " + stream.publisher().name() + " on topic " + stream.topic(),
@@ -106,7 +106,7 @@ public final class BatchVerifier {
         PeerTrust trust = signatures.tls().trust();
         X509Certificate signer = signature.proof().signer();
         if (!permits(stream)) {
-            return Optional.of(Refusal.of(unlisted(stream)));
+            return Optional.of(Refusal.of(unlistedReason(stream)));
         }
         if (!isSignatureValid(stream, signature)) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.FORGED));
@@ -115,7 +115,7 @@ public final class BatchVerifier {
                 && !(stored && directory.hasRecorded(stream.publisher().name(), signer))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.UNTRUSTED));
         }
-        if (trust.covering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
+        if (trust.revocationsCovering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.REVOKED));
         }
         // The publisher can backdate a message, but not the time at which a trusted store received it.
@@ -132,8 +132,8 @@ public final class BatchVerifier {
 
     private boolean isSignatureValid(StreamId stream, BatchSignature signature) {
         String node = stream.publisher().name();
-        byte[] content = BatchSignature.content(stream, signature.last(), signature.digests());
-        if (signatureChecks.size() >= REMEMBERED_MAX) {
+        byte[] content = BatchSignature.signedContent(stream, signature.last(), signature.digests());
+        if (signatureChecks.size() >= CACHED_CHECKS_MAX) {
             signatureChecks.clear();
         }
         return signatureChecks.computeIfAbsent(

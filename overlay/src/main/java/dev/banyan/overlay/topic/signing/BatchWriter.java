@@ -16,13 +16,13 @@ import java.util.function.Function;
 /** Turns the messages of one stream into signed batches. Not thread-safe. */
 final class BatchWriter {
     /** The value of the {@link SignatureHeader} in the first message of a batch. */
-    private static final byte[] FIRST = {};
+    private static final byte[] BATCH_START = {};
 
     private final StreamId stream;
     private final Function<byte[], Proof> signer;
     private final MessageDigest digest = Sha256.create();
 
-    /** @param signer signs {@link BatchSignature#content} */
+    /** @param signer signs {@link BatchSignature#signedContent} */
     BatchWriter(StreamId stream, Function<byte[], Proof> signer) {
         this.stream = stream;
         this.signer = signer;
@@ -63,18 +63,18 @@ final class BatchWriter {
     private ByteBuf batch(long last, List<ByteBuffer> messages, int bytes) {
         ByteBuffer digests = ByteBuffer.allocate(messages.size() * BatchSignature.DIGEST_BYTES);
         for (int i = 0; i < messages.size(); i++) {
-            SignatureHeader.digest(messages.get(i).duplicate(), digest);
-            digests.put(SignatureHeader.finish(digest, i == 0 || i == messages.size() - 1));
+            SignatureHeader.updateDigest(messages.get(i).duplicate(), digest);
+            digests.put(SignatureHeader.finishDigest(digest, i == 0 || i == messages.size() - 1));
         }
-        Proof proof = signer.apply(BatchSignature.content(stream, last, digests.array()));
+        Proof proof = signer.apply(BatchSignature.signedContent(stream, last, digests.array()));
         byte[] signature = new BatchSignature(last, digests.array(), proof).encode();
-        int capacity = bytes + SignatureHeader.addedBytesMax(FIRST) + SignatureHeader.addedBytesMax(signature);
+        int capacity = bytes + SignatureHeader.addedBytesMax(BATCH_START) + SignatureHeader.addedBytesMax(signature);
         ByteBuf out = BufferPools.forMessage(capacity).directBuffer(capacity);
         for (int i = 0; i < messages.size(); i++) {
             if (i == messages.size() - 1) {
                 SignatureHeader.write(messages.get(i), signature, out);
             } else if (i == 0) {
-                SignatureHeader.write(messages.get(i), FIRST, out);
+                SignatureHeader.write(messages.get(i), BATCH_START, out);
             } else {
                 out.writeBytes(messages.get(i));
             }

@@ -32,7 +32,7 @@ final class DeliveredMessages {
     }
 
     /** Whether a message may have been delivered, or precedes a delivered message of its stream. */
-    boolean covers(StreamId stream, long number, long micros) {
+    boolean isReplay(StreamId stream, long number, long micros) {
         Latest latest = streams.get(signedPart(stream));
         return latest == null
                 ? micros <= evictedMicros

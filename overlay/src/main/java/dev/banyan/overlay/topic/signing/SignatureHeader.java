@@ -41,7 +41,7 @@ public final class SignatureHeader {
      * @param message exactly one message in the {@link MessageFormat}; the buffer is consumed
      * @return the value of this header; null if the message has none
      */
-    static @Nullable ByteBuffer digest(ByteBuffer message, MessageDigest digest) {
+    static @Nullable ByteBuffer updateDigest(ByteBuffer message, MessageDigest digest) {
         boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());
         digest.update(message.slice(message.position(), Long.BYTES));
         message.position(message.position() + Long.BYTES);
@@ -63,7 +63,7 @@ public final class SignatureHeader {
      * Completes the digest of a message. The digest covers whether the message has this header. Otherwise a relay could strip the header,
      * and a store would confirm a message that its readers reject.
      */
-    static byte[] finish(MessageDigest digest, boolean hasHeader) {
+    static byte[] finishDigest(MessageDigest digest, boolean hasHeader) {
         digest.update((byte) (hasHeader ? 1 : 0));
         return digest.digest();
     }

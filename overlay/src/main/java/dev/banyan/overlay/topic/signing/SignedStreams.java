@@ -8,10 +8,10 @@ import dev.banyan.overlay.engine.live.MessageFormat;
 import dev.banyan.overlay.engine.live.OutgoingStream;
 import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.SubscriberListener;
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.net.security.MessageSignatures;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class SignedStreams implements LiveStreams {
     /**
      * The dependencies and limits.
      *
-     * @param announce sends patterns to all members for {@link SigningDirectory#require(byte[])}; completes when they have responded or timed out
+     * @param announce sends patterns to all members for {@link SigningDirectory#requireSigning(byte[])}; completes when they have responded or timed out
      * @param isStored whether a known node stores a topic
      * @param heldBytesMax bounds a subscription's messages that wait for a signature, unless its policy is to block
      * @param endedMax the number of ended streams that a subscription remembers
@@ -71,7 +71,7 @@ public final class SignedStreams implements LiveStreams {
         }
         SigningStream stream = new SigningStream(streams, topic, listener, wiring);
         if (!verifier.permits(stream.stream())) {
-            stream.fail(BatchVerifier.unlisted(stream.stream()) + "; publish from a node that it lists");
+            stream.fail(BatchVerifier.unlistedReason(stream.stream()) + "; publish from a node that it lists");
         }
         return stream;
     }
@@ -101,7 +101,7 @@ public final class SignedStreams implements LiveStreams {
     private synchronized CompletionStage<?> announced() {
         if (announced == null) {
             announced = wiring.directory()
-                    .introduced()
+                    .declared()
                     .thenCompose(patterns -> patterns.map(wiring.announce())
                             .orElse(CompletableFuture.completedStage(true))
                             .thenApply(any -> true))
@@ -111,12 +111,12 @@ public final class SignedStreams implements LiveStreams {
     }
 
     @Override
-    public CompletionStage<LiveUse> use() {
-        return streams.use();
+    public CompletionStage<LiveUsage> resourceUsage() {
+        return streams.resourceUsage();
     }
 
     @Override
-    public CompletionStage<List<TopicUse>> topics() {
+    public CompletionStage<List<TopicStatistics>> topics() {
         return streams.topics();
     }
 }

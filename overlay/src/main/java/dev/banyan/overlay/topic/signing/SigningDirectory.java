@@ -41,8 +41,8 @@ public final class SigningDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(SigningDirectory.class);
 
-    private static final String PATTERNS = "signed-topics";
-    private static final String CERTIFICATES = "topic-certificates";
+    private static final String PATTERNS_KEY = "signed-topics";
+    private static final String CERTIFICATES_KEY = "topic-certificates";
     private static final int VERSION = 1;
 
     /** With more patterns than this, all topics are signed. */
@@ -58,7 +58,7 @@ public final class SigningDirectory {
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
     /** The jitter before a node replaces a withdrawn declaration, so that one replacement serves most nodes. */
-    private static final Duration TAKEOVER_JITTER = Duration.ofSeconds(2);
+    private static final Duration REDECLARE_JITTER = Duration.ofSeconds(2);
 
     private final String self;
     private final List<TopicFilter> restricted;
@@ -68,13 +68,13 @@ public final class SigningDirectory {
     private final Map<String, List<TopicFilter>> declarations = new ConcurrentHashMap<>();
 
     private final Map<String, List<String>> certificates = new ConcurrentHashMap<>();
-    private final Lazy<CompletableFuture<Boolean>> introduced = new Lazy<>(this::declare);
-    private final AtomicBoolean reviewing = new AtomicBoolean();
+    private final Lazy<CompletableFuture<Boolean>> declared = new Lazy<>(this::declare);
+    private final AtomicBoolean redeclaring = new AtomicBoolean();
 
     /** The patterns to sign. Never shrinks, so that no message is unsigned while a declaration is being replaced. */
-    private volatile List<TopicFilter> signed = List.of();
+    private volatile List<TopicFilter> signedPatterns = List.of();
 
-    private final Lazy<CompletableFuture<?>> settled;
+    private final Lazy<CompletableFuture<?>> ready;
 
     /** @param publishers this node's {@code banyan.topic.from} */
     public SigningDirectory(String self, TopicRules publishers, Records records) {
@@ -82,34 +82,34 @@ public final class SigningDirectory {
         this.restricted =
                 publishers.rules().stream().map(TopicRules.Rule::pattern).toList();
         this.records = records;
-        this.settled = new Lazy<>(() -> records.received()
+        this.ready = new Lazy<>(() -> records.received()
                 .thenApply(any -> true)
                 .completeOnTimeout(false, RECORDS_WAIT.toMillis(), TimeUnit.MILLISECONDS));
-        require(restricted);
+        requireSigning(restricted);
     }
 
-    /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #changed}. */
+    /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #recordChanged}. */
     public void start() {
         if (!restricted.isEmpty() || declarations.containsKey(self)) {
-            var unused = records.received().thenRun(introduced::start);
+            var unused = records.received().thenRun(declared::start);
         }
     }
 
     /** Applies a new or changed record, which the caller has verified. A deleted record has an empty body. */
-    public void changed(String author, String key, byte[] body) {
-        if (key.equals(CERTIFICATES)) {
+    public void recordChanged(String author, String key, byte[] body) {
+        if (key.equals(CERTIFICATES_KEY)) {
             certificates.put(author, decode(body, CERTIFICATES_MAX));
-        } else if (key.equals(PATTERNS)) {
+        } else if (key.equals(PATTERNS_KEY)) {
             List<TopicFilter> patterns = patternsIn(body);
-            require(patterns);
+            requireSigning(patterns);
             declarations.put(author, patterns);
-            if (introduced.ifStarted().filter(CompletableFuture::isDone).isPresent()
+            if (declared.ifStarted().filter(CompletableFuture::isDone).isPresent()
                     && !undeclared().isEmpty()
-                    && reviewing.compareAndSet(false, true)) {
-                long delayMillis = ThreadLocalRandom.current().nextLong(TAKEOVER_JITTER.toMillis());
+                    && redeclaring.compareAndSet(false, true)) {
+                long delayMillis = ThreadLocalRandom.current().nextLong(REDECLARE_JITTER.toMillis());
                 CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                         .execute(() -> {
-                            reviewing.set(false);
+                            redeclaring.set(false);
                             var unused = declare();
                         });
             }
@@ -131,7 +131,7 @@ public final class SigningDirectory {
         if (after.equals(before)) {
             return CompletableFuture.completedFuture(false);
         }
-        return records.write(PATTERNS, after.isEmpty() ? new byte[0] : encodePatterns(after))
+        return records.write(PATTERNS_KEY, after.isEmpty() ? new byte[0] : encodePatterns(after))
                 .handle((written, failure) -> {
                     if (failure != null) {
                         LOG.warn(
@@ -144,33 +144,33 @@ public final class SigningDirectory {
 
     /**
      * Completes when this node's patterns are declared. If any is new to the cluster, the result has all of this node's patterns, encoded
-     * for {@link #require(byte[])}.
+     * for {@link #requireSigning(byte[])}.
      */
-    CompletableFuture<Optional<byte[]>> introduced() {
-        return settled()
-                .thenCompose(any -> introduced.get())
+    CompletableFuture<Optional<byte[]>> declared() {
+        return ready().thenCompose(any -> declared.get())
                 .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
     }
 
     /** Requires signatures for the patterns that a member has announced, before the member's declaration arrives. */
-    public void require(byte[] patterns) {
-        require(patternsIn(patterns));
+    public void requireSigning(byte[] patterns) {
+        requireSigning(patternsIn(patterns));
     }
 
-    private synchronized void require(List<TopicFilter> patterns) {
+    private synchronized void requireSigning(List<TopicFilter> patterns) {
         for (TopicFilter pattern : patterns) {
-            if (!covers(signed, pattern)) {
-                Signer.accelerate();
-                signed = signed.size() < PATTERNS_MAX
-                        ? Stream.concat(signed.stream(), Stream.of(pattern)).toList()
+            if (!covers(signedPatterns, pattern)) {
+                Signer.preloadFastEcdsa();
+                signedPatterns = signedPatterns.size() < PATTERNS_MAX
+                        ? Stream.concat(signedPatterns.stream(), Stream.of(pattern))
+                                .toList()
                         : List.of(new TopicFilter(">"));
             }
         }
     }
 
     /** Completes when the records have arrived or {@link #RECORDS_WAIT} has passed. Then {@link #requiresSignature} may be called. */
-    CompletableFuture<?> settled() {
-        return settled.get();
+    CompletableFuture<?> ready() {
+        return ready.get();
     }
 
     /** Whether some node may reject the unsigned messages of a topic. */
@@ -179,7 +179,7 @@ public final class SigningDirectory {
     }
 
     boolean isRestrictedSomewhere(String topic) {
-        List<TopicFilter> patterns = signed;
+        List<TopicFilter> patterns = signedPatterns;
         return !patterns.isEmpty() && patterns.stream().anyMatch(pattern -> pattern.matches(topic));
     }
 
@@ -219,7 +219,7 @@ public final class SigningDirectory {
                 .toList();
         certificates.put(self, all);
         CompletableFuture<?> written = hasRoom
-                ? records.write(CERTIFICATES, encode(all))
+                ? records.write(CERTIFICATES_KEY, encode(all))
                 : CompletableFuture.failedFuture(
                         new IllegalStateException(PUBLISHERS_MAX + " other nodes have recorded theirs"));
         var unused = written.exceptionally(failure -> {

@@ -35,7 +35,7 @@ final class SigningStream implements OutgoingStream {
     private final OutgoingStream stream;
 
     /** Held while queued messages are passed on, which keeps their order. Taken before this object's lock. */
-    private final Object draining = new Object();
+    private final Object drainLock = new Object();
 
     private final List<ByteBuf> queued = new ArrayList<>();
 
@@ -51,7 +51,7 @@ final class SigningStream implements OutgoingStream {
     private boolean failed;
 
     /** Whether a drain is pending or running. */
-    private boolean busy;
+    private boolean isDraining;
 
     private boolean paused;
     private long number;
@@ -64,7 +64,7 @@ final class SigningStream implements OutgoingStream {
         this.directory = wiring.directory();
         this.listener = listener;
         synchronized (this) {
-            this.stream = streams.publish(topic, new Events());
+            this.stream = streams.publish(topic, new StreamListener());
         }
     }
 
@@ -77,16 +77,16 @@ final class SigningStream implements OutgoingStream {
     public synchronized void write(ByteBuf messages) {
         if (failed) {
             messages.release();
-        } else if (!busy
-                && directory.settled().isDone()
+        } else if (!isDraining
+                && directory.ready().isDone()
                 && !directory.requiresSignature(stream().topic())) {
             writeUnsigned(messages);
         } else {
             queued.add(messages);
             queuedBytes += messages.readableBytes();
-            if (!busy) {
-                busy = true;
-                var unused = directory.settled().thenRunAsync(this::drain, ListenerThreads.POOL);
+            if (!isDraining) {
+                isDraining = true;
+                var unused = directory.ready().thenRunAsync(this::drain, ListenerThreads.POOL);
             } else if (queuedBytes >= BatchSignature.BYTES_MAX / 2) {
                 resume();
             }
@@ -103,26 +103,26 @@ final class SigningStream implements OutgoingStream {
     }
 
     @Override
-    public synchronized void askReceipt(long message, long unsignedEnd) {
+    public synchronized void requestReceipt(long message, long unsignedEnd) {
         if (failed) {
             return;
         }
-        if (busy) {
+        if (isDraining) {
             receiptNumber = message;
         } else {
-            stream.askReceipt(message, end);
+            stream.requestReceipt(message, end);
         }
     }
 
     @Override
-    public void after(Duration delay, Runnable task) {
-        stream.after(delay, task);
+    public void runAfter(Duration delay, Runnable task) {
+        stream.runAfter(delay, task);
     }
 
     @Override
     public synchronized void close() {
         closing = true;
-        if (busy) {
+        if (isDraining) {
             resume();
         } else {
             stream.close();
@@ -137,16 +137,16 @@ final class SigningStream implements OutgoingStream {
     }
 
     private void drain() {
-        synchronized (draining) {
-            int count = passQueued();
+        synchronized (drainLock) {
+            int count = flushQueued();
             synchronized (this) {
                 if (count > 1 && !closing && queuedBytes < BatchSignature.BYTES_MAX / 2) {
                     paused = true;
-                    stream.after(PAUSE, this::resume);
+                    stream.runAfter(PAUSE, this::resume);
                 } else if (!queued.isEmpty() || receiptNumber > 0) {
                     ListenerThreads.POOL.execute(this::drain);
                 } else {
-                    busy = false;
+                    isDraining = false;
                     if (closing) {
                         stream.close();
                     }
@@ -156,7 +156,7 @@ final class SigningStream implements OutgoingStream {
     }
 
     /** Writes the queued messages to the stream, signed if required. Returns the number of messages that were signed. */
-    private int passQueued() {
+    private int flushQueued() {
         List<ByteBuf> taken;
         long receipt;
         synchronized (this) {
@@ -176,7 +176,7 @@ final class SigningStream implements OutgoingStream {
         }
         synchronized (this) {
             if (receipt > 0 && !failed) {
-                stream.askReceipt(receipt, end);
+                stream.requestReceipt(receipt, end);
             }
         }
         return count;
@@ -206,7 +206,7 @@ final class SigningStream implements OutgoingStream {
         return messages.size();
     }
 
-    /** Signs a {@link BatchSignature#content}, and records the certificate if the topic is stored. Blocks briefly. */
+    /** Signs a {@link BatchSignature#signedContent}, and records the certificate if the topic is stored. Blocks briefly. */
     private Proof signBatch(byte[] content) {
         String node = stream().publisher().name();
         Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
@@ -222,14 +222,14 @@ final class SigningStream implements OutgoingStream {
 
     /** Ends the stream, and tells the publisher on the event loop. */
     synchronized void fail(String reason) {
-        if (discard()) {
+        if (markFailed()) {
             stream.close();
-            stream.after(Duration.ZERO, () -> listener.failed(reason));
+            stream.runAfter(Duration.ZERO, () -> listener.failed(reason));
         }
     }
 
     /** Discards the queued messages. Returns false if the stream had failed before. */
-    private synchronized boolean discard() {
+    private synchronized boolean markFailed() {
         queued.forEach(ByteBuf::release);
         queued.clear();
         queuedBytes = 0;
@@ -250,7 +250,7 @@ final class SigningStream implements OutgoingStream {
                 - writtenSignatureBytes;
     }
 
-    private final class Events implements PublisherListener {
+    private final class StreamListener implements PublisherListener {
         @Override
         public void written(long offset) {
             listener.written(unsignedOffset(offset));
@@ -262,21 +262,21 @@ final class SigningStream implements OutgoingStream {
         }
 
         @Override
-        public void audience(int members) {
-            listener.audience(members);
+        public void subscriberCountChanged(int members) {
+            listener.subscriberCountChanged(members);
         }
 
         @Override
         public void leaving(String reason) {
             listener.leaving(reason);
-            synchronized (draining) {
-                passQueued();
+            synchronized (drainLock) {
+                flushQueued();
             }
         }
 
         @Override
         public void failed(String reason) {
-            if (discard()) {
+            if (markFailed()) {
                 listener.failed(reason);
             }
         }

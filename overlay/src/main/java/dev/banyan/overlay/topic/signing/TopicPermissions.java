@@ -32,7 +32,7 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
     }
 
     /** The sorted node names that the settings list, but that are not among {@code nodes}. Patterns are omitted, because they often stand for future nodes. */
-    public List<String> namesOutside(Collection<String> nodes) {
+    public List<String> unknownNames(Collection<String> nodes) {
         Set<String> present = nodes.stream().map(CertificateNames::normalized).collect(Collectors.toSet());
         return Stream.of(publishers, stores, purgers)
                 .flatMap(setting -> setting.rules().stream())
@@ -44,7 +44,7 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
     }
 
     /** The key of a setting that restricts something, if there is one. */
-    public Optional<String> firstRestriction() {
+    public Optional<String> firstRestrictingKey() {
         return Optional.of("from")
                 .filter(key -> !publishers.isEmpty())
                 .or(() -> Optional.of("stores").filter(key -> !stores.isEmpty()))

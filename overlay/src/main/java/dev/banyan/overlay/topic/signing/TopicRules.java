@@ -30,11 +30,12 @@ public record TopicRules(List<Rule> rules) {
             try {
                 rules.add(new Rule(new TopicFilter(pattern), new NodeNames(names)));
             } catch (IllegalArgumentException e) {
-                throw topic.bad(key, "has an invalid entry " + ConfigUtil.quoteString(pattern) + ": " + e.getMessage());
+                throw topic.invalid(
+                        key, "has an invalid entry " + ConfigUtil.quoteString(pattern) + ": " + e.getMessage());
             }
         });
         if (rules.size() > RULES_MAX) {
-            throw topic.bad(key, "must have at most " + RULES_MAX + " patterns, had " + rules.size());
+            throw topic.invalid(key, "must have at most " + RULES_MAX + " patterns, had " + rules.size());
         }
         return new TopicRules(rules);
     }

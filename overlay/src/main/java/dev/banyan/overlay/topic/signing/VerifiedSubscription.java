@@ -69,10 +69,10 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     private final IncomingStreams incoming;
 
     /** The restricted streams that have started; bounded by the node's stream table and archive. */
-    private final Map<StreamId, Reading> open = new HashMap<>();
+    private final Map<StreamId, StreamState> open = new HashMap<>();
 
     /** Oldest first. */
-    private final Map<StreamId, Reading> ended = new LinkedHashMap<>();
+    private final Map<StreamId, StreamState> ended = new LinkedHashMap<>();
 
     private final DeliveredMessages delivered;
     private long heldBytes;
@@ -121,12 +121,12 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         incoming.grant(bytes);
         later(() -> {
             grantedBytes = Math.max(grantedBytes, bytes);
-            request();
+            grantUpstream();
         });
     }
 
     /** Bytes that are held or dropped take none of the listener's credit. */
-    private void request() {
+    private void grantUpstream() {
         long bytes = grantedBytes + Math.min(receivedBytes - passedBytes, Long.MAX_VALUE - grantedBytes);
         if (bytes > requestedBytes) {
             requestedBytes = bytes;
@@ -165,9 +165,10 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
         unlessClosed(() -> {
             if (wiring.verifier().restricts(stream.topic())) {
-                Reading reading = open.computeIfAbsent(
-                        stream, any -> Objects.requireNonNullElseGet(ended.remove(stream), () -> new Reading(stream)));
-                change(reading, () -> reading.started(at.number(), fromNumber));
+                StreamState state = open.computeIfAbsent(
+                        stream,
+                        any -> Objects.requireNonNullElseGet(ended.remove(stream), () -> new StreamState(stream)));
+                withAccounting(state, () -> state.started(at.number(), fromNumber));
             } else {
                 listener.started(stream, at, fromNumber);
             }
@@ -177,68 +178,68 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     @Override
     public void delivered(StreamId stream, ByteBuf bytes) {
         later(() -> {
-            Reading reading = open.get(stream);
+            StreamState state = open.get(stream);
             receivedBytes += bytes.readableBytes();
-            if (!closed && reading == null && !wiring.verifier().restricts(stream.topic())) {
+            if (!closed && state == null && !wiring.verifier().restricts(stream.topic())) {
                 pass(stream, bytes);
                 return;
             }
             try {
-                if (reading != null) {
-                    read(reading, bytes);
+                if (state != null) {
+                    read(state, bytes);
                 }
             } finally {
                 bytes.release();
             }
             if (requestedBytes - receivedBytes <= (grantedBytes - passedBytes) / 2) {
-                request();
+                grantUpstream();
             }
         });
     }
 
-    private void read(Reading reading, ByteBuf bytes) {
-        change(
-                reading,
-                () -> reading.reader.add(
+    private void read(StreamState state, ByteBuf bytes) {
+        withAccounting(
+                state,
+                () -> state.reader.add(
                         bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes()));
-        watchUnmarked(reading);
+        startSignatureTimer(state);
         if (heldBytes > wiring.heldBytesMax()) {
-            Reading largest = Stream.concat(open.values().stream(), ended.values().stream())
+            StreamState largest = Stream.concat(open.values().stream(), ended.values().stream())
                     .max(Comparator.comparingInt(any -> any.reader.heldBytes()))
                     .orElseThrow();
-            change(
+            withAccounting(
                     largest,
-                    () -> largest.reader.dropAll(
+                    () -> largest.reader.rejectAll(
                             "more than " + wiring.heldBytesMax() + " bytes are waiting for their signatures"));
         }
     }
 
     /** Rejects the held messages as unsigned after {@link #SIGNATURE_WAIT}, if the stream has credit but no batch has begun. */
-    private void watchUnmarked(Reading reading) {
-        if (!reading.isWatched && reading.reader.holdsUnmarked()) {
-            reading.isWatched = true;
-            long before = reading.passed;
+    private void startSignatureTimer(StreamState state) {
+        if (!state.isTimerSet && state.reader.holdsUnmarked()) {
+            state.isTimerSet = true;
+            long before = state.lastPassed;
             CompletableFuture.delayedExecutor(SIGNATURE_WAIT.toMillis(), TimeUnit.MILLISECONDS, this::unlessClosed)
                     .execute(() -> {
-                        reading.isWatched = false;
-                        if (reading.equals(open.get(reading.stream))
-                                && reading.passed == before
+                        state.isTimerSet = false;
+                        if (state.equals(open.get(state.stream))
+                                && state.lastPassed == before
                                 && requestedBytes > receivedBytes
-                                && reading.reader.holdsUnmarked()) {
-                            change(reading, () -> reading.reader.dropAll(BatchReader.UNSIGNED));
+                                && state.reader.holdsUnmarked()) {
+                            withAccounting(state, () -> state.reader.rejectAll(BatchReader.UNSIGNED));
                         }
                     });
         }
     }
 
     /** Runs an operation on the reader of a stream, updates {@link #heldBytes}, and reports dropped messages. */
-    private void change(Reading reading, Runnable change) {
-        heldBytes -= reading.reader.heldBytes();
+    private void withAccounting(StreamState state, Runnable change) {
+        heldBytes -= state.reader.heldBytes();
         change.run();
-        heldBytes += reading.reader.heldBytes();
-        if (reading.hasDropped) {
-            reading.hasDropped = false;
-            listener.dropped(reading.stream);
+        heldBytes += state.reader.heldBytes();
+        if (state.hasDropped) {
+            state.hasDropped = false;
+            listener.dropped(state.stream);
         }
     }
 
@@ -250,11 +251,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
         unlessClosed(() -> {
-            Reading reading = open.get(stream);
-            if (reading != null) {
-                reading.gapReason = reason;
-                reading.counted = Math.max(reading.counted, reading.reader.number());
-                change(reading, () -> reading.reader.begin(resume.number()));
+            StreamState state = open.get(stream);
+            if (state != null) {
+                state.gapReason = reason;
+                state.countedUpTo = Math.max(state.countedUpTo, state.reader.number());
+                withAccounting(state, () -> state.reader.restartAfter(resume.number()));
             } else if (!wiring.verifier().restricts(stream.topic())) {
                 listener.gap(stream, resume, reason);
             }
@@ -264,22 +265,22 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     @Override
     public void ended(StreamId stream, EndCause cause) {
         unlessClosed(() -> {
-            Reading reading = open.remove(stream);
-            if (reading != null) {
-                change(reading, () -> reading.ended(cause));
-                remember(reading);
+            StreamState state = open.remove(stream);
+            if (state != null) {
+                withAccounting(state, () -> state.ended(cause));
+                rememberEnded(state);
             } else if (!wiring.verifier().restricts(stream.topic())) {
                 listener.ended(stream, cause);
             }
         });
     }
 
-    private void remember(Reading reading) {
-        if (reading.passed > 0 || reading.reader.heldBytes() > 0) {
-            ended.put(reading.stream, reading);
+    private void rememberEnded(StreamState state) {
+        if (state.lastPassed > 0 || state.reader.heldBytes() > 0) {
+            ended.put(state.stream, state);
         }
         if (ended.size() > wiring.endedMax()) {
-            Reading oldest = Objects.requireNonNull(
+            StreamState oldest = Objects.requireNonNull(
                     ended.remove(ended.keySet().iterator().next()));
             heldBytes -= oldest.reader.heldBytes();
         }
@@ -306,24 +307,24 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     }
 
     /** The verification state of one stream of a restricted topic. */
-    private final class Reading implements BatchReader.Owner {
+    private final class StreamState implements BatchReader.Owner {
         final StreamId stream;
         final BatchReader reader = new BatchReader(this);
         GapReason gapReason = GapReason.RELEASED;
         boolean hasDropped;
-        boolean isWatched;
+        boolean isTimerSet;
 
         /** Rejections up to this number have been counted, and recur if the stream is received again. */
-        long counted;
+        long countedUpTo;
 
         /** The signed number of the last message that was passed on. */
-        long passed;
+        long lastPassed;
 
         /** The first message that the listener wants; 0 before the start. */
-        private long wanted;
+        private long firstWanted;
 
         /** Messages up to this number need no report, because they were passed on, unwanted or reported. */
-        private long accounted;
+        private long accountedUpTo;
 
         /** The retries since the last authentic message. */
         private int retries;
@@ -332,32 +333,33 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         private boolean announced;
         private boolean wasClosed;
 
-        Reading(StreamId stream) {
+        StreamState(StreamId stream) {
             this.stream = stream;
         }
 
         void started(long at, long fromNumber) {
-            if (wanted == 0) {
-                wanted = fromNumber == LiveEffect.StreamStarted.GO_ON ? at + 1 : Math.max(1, fromNumber);
-                accounted = wanted - 1;
+            if (firstWanted == 0) {
+                firstWanted =
+                        fromNumber == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED ? at + 1 : Math.max(1, fromNumber);
+                accountedUpTo = firstWanted - 1;
             }
-            reader.begin(at);
+            reader.restartAfter(at);
         }
 
         @Override
         public Optional<Refusal> refusal(BatchSignature signature, long publishedMicros) {
-            OptionalLong oldest = listener.oldestMicros(stream);
+            OptionalLong oldest = listener.oldestAcceptedMicros(stream);
             boolean isNew = oldest.isEmpty() && wiring.earliestMicros() > 0;
             Optional<Refusal> refusal = wiring.verifier().refusal(stream, signature, publishedMicros, isNew);
             if (refusal.isPresent()) {
                 return refusal;
             }
-            if (signature.last() <= passed
-                    || (oldest.isEmpty() && delivered.covers(stream, signature.last(), publishedMicros))) {
+            if (signature.last() <= lastPassed
+                    || (oldest.isEmpty() && delivered.isReplay(stream, signature.last(), publishedMicros))) {
                 return Optional.of(Refusal.of("it was delivered before; a member has replayed it"));
             }
             if (oldest.isPresent() && publishedMicros < oldest.getAsLong()) {
-                accounted = Math.max(accounted, signature.last());
+                accountedUpTo = Math.max(accountedUpTo, signature.last());
                 hasDropped = true;
                 return Optional.of(Refusal.of("it is too old"));
             }
@@ -365,7 +367,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                     ? Optional.of(Refusal.of("it was published at "
                             + Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(publishedMicros))
                             + "; a member has replayed it, or the publisher's clock is more than "
-                            + Durations.text(wiring.clockSkew()) + " behind (banyan.topic.max-clock-skew)"))
+                            + Durations.format(wiring.clockSkew()) + " behind (banyan.topic.max-clock-skew)"))
                     : Optional.empty();
         }
 
@@ -374,36 +376,36 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             for (AuthenticMessages run : runs) {
                 // The sender's count has reached the start, but the signed numbers are lower. Trust the signed ones, or
                 // a relay could hide messages.
-                if (passed == 0 && run.last() < wanted && reader.number() >= wanted) {
-                    wanted = run.first();
+                if (lastPassed == 0 && run.last() < firstWanted && reader.number() >= firstWanted) {
+                    firstWanted = run.first();
                 }
                 StreamPosition before = new StreamPosition(run.first() - 1, 0);
                 if (!announced) {
                     announced = true;
-                    listener.started(stream, before, Math.max(wanted, passed + 1));
-                } else if (run.first() > passed + 1) {
+                    listener.started(stream, before, Math.max(firstWanted, lastPassed + 1));
+                } else if (run.first() > lastPassed + 1) {
                     listener.gap(stream, before, gapReason);
                 }
                 gapReason = GapReason.RELEASED;
-                passed = run.last();
+                lastPassed = run.last();
                 delivered.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
                 pass(stream, Unpooled.wrappedBuffer(run.bytes()));
             }
-            counted = 0;
+            countedUpTo = 0;
             retries = 0;
             // Inserted messages raise the sender's count without a loss.
-            accounted = Math.max(accounted, reader.number());
+            accountedUpTo = Math.max(accountedUpTo, reader.number());
         }
 
         /** A restarted stream repeats messages, whose rejection is not counted again. */
         @Override
         public void rejected(int count, String reason) {
             boolean permitted = wiring.verifier().permits(stream);
-            if (reader.number() > Math.max(accounted, counted) || wasClosed) {
+            if (reader.number() > Math.max(accountedUpTo, countedUpTo) || wasClosed) {
                 hasDropped |= permitted;
-                wiring.verifier().rejected(stream, count, permitted ? reason : BatchVerifier.unlisted(stream));
+                wiring.verifier().rejected(stream, count, permitted ? reason : BatchVerifier.unlistedReason(stream));
             }
-            if (permitted && reader.number() > accounted && !isRetrying && retries < RETRIES_MAX) {
+            if (permitted && reader.number() > accountedUpTo && !isRetrying && retries < RETRIES_MAX) {
                 retry();
             }
         }
@@ -417,7 +419,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                             VerifiedSubscription.this::unlessClosed)
                     .execute(() -> {
                         isRetrying = false;
-                        if (reader.number() > accounted) {
+                        if (reader.number() > accountedUpTo) {
                             incoming.receiveAgain(stream);
                         }
                     });
@@ -426,12 +428,12 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         /** Keeps the held messages of a lost publisher, because it may return and complete its batch. */
         void ended(EndCause cause) {
             if (cause == EndCause.CLOSED) {
-                reader.dropAll(BatchReader.UNSIGNED);
+                reader.rejectAll(BatchReader.UNSIGNED);
                 wasClosed = true;
             }
             long settled = reader.number() - reader.heldCount();
-            if (settled > accounted && wiring.verifier().permits(stream)) {
-                accounted = settled;
+            if (settled > accountedUpTo && wiring.verifier().permits(stream)) {
+                accountedUpTo = settled;
                 listener.mayHaveMissed(stream, settled);
             }
             if (announced) {

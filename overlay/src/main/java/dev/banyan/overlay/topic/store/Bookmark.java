@@ -13,10 +13,10 @@ final class Bookmark {
     boolean closed;
 
     /** Whether messages from before the start time are still being skipped. */
-    boolean early;
+    boolean beforeStartTime;
 
-    /** Whether it was reported that this stream blocks a restricted topic's stream with the same publisher ID; see {@link ReadPosition#rivalOf}. */
-    boolean hasDisplaced;
+    /** Whether it was reported that this stream blocks a restricted topic's stream with the same publisher ID; see {@link ReadPosition#conflictingBookmark}. */
+    boolean conflictReported;
 
     /** The latest run of skipped messages, which counts as processed once the message before it is processed. */
     private long skippedFrom;

@@ -21,7 +21,7 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
         }
         ByteBuffer view = ByteBuffer.wrap(bytes);
         long count = 0;
-        for (int at = 0; at < bytes.length; at = next(view, at)) {
+        for (int at = 0; at < bytes.length; at = nextOffset(view, at)) {
             int room = bytes.length - at - MessageFormat.HEADER_BYTES;
             if (room < 0 || MessageFormat.bodyBytes(view.getInt(at)) > room) {
                 return false;
@@ -46,13 +46,13 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
         ByteBuffer view = ByteBuffer.wrap(bytes);
         int start = 0;
         for (long number = first; number < begin; number++) {
-            start = next(view, start);
+            start = nextOffset(view, start);
         }
         int at = start;
         long latest = Long.MIN_VALUE;
         for (long number = begin; number <= end; number++) {
             latest = Math.max(latest, view.getLong(at + Integer.BYTES));
-            at = next(view, at);
+            at = nextOffset(view, at);
         }
         return new Chunk(begin, end, latest, storedMillis, Arrays.copyOfRange(bytes, start, at));
     }
@@ -61,13 +61,13 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
     long firstSince(long sinceMicros) {
         ByteBuffer view = ByteBuffer.wrap(bytes);
         long number = first;
-        for (int at = 0; number <= last && view.getLong(at + Integer.BYTES) < sinceMicros; at = next(view, at)) {
+        for (int at = 0; number <= last && view.getLong(at + Integer.BYTES) < sinceMicros; at = nextOffset(view, at)) {
             number++;
         }
         return number;
     }
 
-    private static int next(ByteBuffer view, int at) {
+    private static int nextOffset(ByteBuffer view, int at) {
         return at + MessageFormat.HEADER_BYTES + MessageFormat.bodyBytes(view.getInt(at));
     }
 }

@@ -183,7 +183,7 @@ final class ChunkFeed implements SubscriberListener {
     }
 
     @Override
-    public OptionalLong oldestMicros(StreamId stream) {
+    public OptionalLong oldestAcceptedMicros(StreamId stream) {
         return receiver.oldestMicros(stream.topic());
     }
 

@@ -16,7 +16,7 @@ final class ClockFence {
     /** Acknowledgements stop waiting for a store that has been silent for this long, until the store responds again. */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-    private static final Duration REPEAT = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private static final class Peer {
         long clock;
@@ -42,7 +42,7 @@ final class ClockFence {
         this.client = client;
     }
 
-    void retain(List<KnownStore> stores) {
+    void retainStores(List<KnownStore> stores) {
         peers.keySet().retainAll(stores);
     }
 
@@ -52,12 +52,12 @@ final class ClockFence {
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */
-    boolean hasPassed(KnownStore store, long stamp, long target, Runnable responded) {
+    boolean tryPass(KnownStore store, long stamp, long target, Runnable responded) {
         Peer peer = peers.computeIfAbsent(store, any -> new Peer());
         if (peer.clock >= stamp) {
             return true;
         }
-        Duration pause = peer.failed ? WAIT_MAX : peer.behind ? REPEAT : Duration.ZERO;
+        Duration pause = peer.failed ? WAIT_MAX : peer.behind ? RETRY_INTERVAL : Duration.ZERO;
         if (!peer.asking && (pause.isZero() || host.hasElapsed(pause, peer.askedNanos))) {
             peer.asking = true;
             peer.askedNanos = host.nanos();

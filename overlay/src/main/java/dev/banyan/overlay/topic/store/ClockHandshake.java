@@ -26,7 +26,7 @@ final class ClockHandshake {
     private final Queue<Runnable> held = new ArrayDeque<>();
 
     private long heldSinceNanos;
-    private boolean introduced;
+    private boolean storesListed;
     private boolean completed;
 
     ClockHandshake(StoreContext context, StoreClock clock) {
@@ -35,8 +35,8 @@ final class ClockHandshake {
     }
 
     /** Records that a neighbour has sent its list of stores. */
-    void introduced() {
-        introduced = true;
+    void storesListed() {
+        storesListed = true;
         tick();
     }
 
@@ -44,14 +44,14 @@ final class ClockHandshake {
      * Takes the parent's list of stores. An offline store cannot be asked for its clock, so the time at which it went offline is used instead.
      * A slow clock would otherwise stamp new messages as older than that store's purges, which would delete them when the store returns.
      */
-    void introducedByParent(List<KnownStore> known) {
+    void storesListedByParent(List<KnownStore> known) {
         if (!completed) {
-            Set<String> awaited = pending().stream().map(KnownStore::node).collect(Collectors.toSet());
+            Set<String> awaited = pendingStores().stream().map(KnownStore::node).collect(Collectors.toSet());
             known.stream()
                     .filter(store -> !store.online() && awaited.contains(store.node()))
                     .forEach(store -> clock.observe(TimeUnit.MILLISECONDS.toMicros(store.offlineSinceMillis())));
         }
-        introduced();
+        storesListed();
     }
 
     /** Runs a write, or queues it until the handshake is complete. Local publishers do not wait while no other store is pending. */
@@ -59,7 +59,7 @@ final class ClockHandshake {
         if (completed
                 || (held.isEmpty()
                         && stream.publisher().node().equals(context.host.node())
-                        && pending().isEmpty())) {
+                        && pendingStores().isEmpty())) {
             write.run();
             return;
         }
@@ -69,7 +69,7 @@ final class ClockHandshake {
         held.add(write);
     }
 
-    private List<KnownStore> pending() {
+    private List<KnownStore> pendingStores() {
         return context.catalog.sharingTopicsWith(context.host.settings().patterns()).stream()
                 .filter(store -> !store.node().equals(context.host.node()) && !answered.contains(store.node()))
                 .toList();
@@ -79,8 +79,8 @@ final class ClockHandshake {
         if (completed) {
             return;
         }
-        List<KnownStore> pending = pending();
-        completed = (introduced && pending.isEmpty())
+        List<KnownStore> pending = pendingStores();
+        completed = (storesListed && pending.isEmpty())
                 || (!held.isEmpty() && context.host.hasElapsed(WAIT_MAX, heldSinceNanos));
         while (completed && !held.isEmpty()) {
             held.remove().run();

@@ -30,10 +30,10 @@ final class CursorIssuer {
         this.context = context;
         this.position = position;
         this.request = request;
-        this.coveredStoresDigest = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
+        this.coveredStoresDigest = request.cursor().filter(cursor -> position.skipUpToStamp > 0).stream()
                 .mapToInt(ReplayCursor::stores)
                 .findFirst();
-        this.issuedStamp = position.floorStamp;
+        this.issuedStamp = position.skipUpToStamp;
     }
 
     boolean isResumed() {
@@ -41,7 +41,7 @@ final class CursorIssuer {
     }
 
     /** Notes a live message, and returns whether the stores should list their streams now, which renews the cursor. */
-    boolean needsRenewalAfter(MergedStream stream) {
+    boolean noteLiveMessage(MergedStream stream) {
         return request.options().tracksCursor()
                 && uncovered.size() < UNCOVERED_MAX
                 && uncovered.add(stream)
@@ -51,18 +51,18 @@ final class CursorIssuer {
     void deliveredUpTo(long stamp) {
         if (request.options().tracksCursor() && stamp > issuedStamp) {
             List<KnownStore> stores = context.awaitedStores(position.key);
-            int digest = ReplayCursor.digest(stores);
+            int digest = ReplayCursor.digestOf(stores);
             if (stores.stream().allMatch(KnownStore::keepsOrder) && coveredStoresDigest.orElse(digest) == digest) {
                 issuedStamp = stamp;
-                request.listener().cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).text());
+                request.listener().cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).encode());
             }
         }
     }
 
     /** Call when all stores have listed their streams. Returns false if the stores have changed, so the resumed cursor may have skipped messages. */
-    boolean passEnded() {
+    boolean finishPass() {
         uncovered.clear();
-        int digest = ReplayCursor.digest(context.awaitedStores(position.key));
+        int digest = ReplayCursor.digestOf(context.awaitedStores(position.key));
         if (coveredStoresDigest.orElse(digest) == digest) {
             return true;
         }

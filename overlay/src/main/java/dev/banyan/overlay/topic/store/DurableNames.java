@@ -44,7 +44,7 @@ final class DurableNames {
     private final Set<String> inUse = new HashSet<>();
     private final Map<String, DeliveryAttempts> attempts = new ConcurrentHashMap<>();
     private boolean saving;
-    private boolean failing;
+    private boolean saveFailing;
     private long nextSaveNanos;
 
     /** Reads all files. Blocks. */
@@ -209,12 +209,12 @@ final class DurableNames {
 
     private void saveIfChanged(String name, ReadPosition position) {
         if (position.dirty) {
-            save(name, position, () -> failing = false, cause -> {
+            save(name, position, () -> saveFailing = false, cause -> {
                 position.dirty = true;
-                if (!failing) {
+                if (!saveFailing) {
                     LOG.warn("{}; its messages will be delivered again after a restart", cause);
                 }
-                failing = true;
+                saveFailing = true;
             });
         }
     }
@@ -235,6 +235,6 @@ final class DurableNames {
     }
 
     private AtomicFile file(String name) throws IOException {
-        return AtomicFile.at(host.createPath(DIRECTORY + "/" + name + SUFFIX));
+        return AtomicFile.at(host.prepareFile(DIRECTORY + "/" + name + SUFFIX));
     }
 }

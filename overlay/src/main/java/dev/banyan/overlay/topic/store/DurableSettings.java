@@ -27,29 +27,31 @@ public record DurableSettings(
     static final int PATTERNS_MAX = 32;
     static final long BYTES_MAX = 1L << 43;
 
-    private static final String AGE = "durable-max-age";
-    private static final String BYTES = "durable-max-bytes";
+    private static final String AGE_KEY = "durable-max-age";
+    private static final String BYTES_KEY = "durable-max-bytes";
     private static final String RETENTION = "durable-retention";
 
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static DurableSettings from(Section topic, int messageBytesMax, Duration retain) {
         List<String> patterns = topic.texts("durable", List.of());
         if (patterns.size() > PATTERNS_MAX) {
-            throw topic.bad("durable", "must have at most " + PATTERNS_MAX + " patterns, had " + patterns.size());
+            throw topic.invalid("durable", "must have at most " + PATTERNS_MAX + " patterns, had " + patterns.size());
         }
         for (String pattern : patterns) {
             try {
                 TopicFilter unused = new TopicFilter(pattern);
             } catch (IllegalArgumentException e) {
-                throw topic.bad("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
+                throw topic.invalid("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
             }
         }
-        Duration maxAge = isLimited(topic, AGE) ? topic.positiveDuration(AGE) : RetentionRule.FOREVER;
+        Duration maxAge = isLimited(topic, AGE_KEY) ? topic.positiveDuration(AGE_KEY) : RetentionRule.FOREVER;
         long bytesMin = 2L * messageBytesMax;
         return new DurableSettings(
                 patterns,
                 maxAge,
-                isLimited(topic, BYTES) ? topic.bytesBetween(bytesMin, BYTES_MAX, BYTES) : RetentionRule.UNLIMITED,
+                isLimited(topic, BYTES_KEY)
+                        ? topic.bytesBetween(bytesMin, BYTES_MAX, BYTES_KEY)
+                        : RetentionRule.UNLIMITED,
                 topic.duration("store-wait", Duration.ofMinutes(10)),
                 retain.dividedBy(2),
                 readRetention(topic, patterns, maxAge, bytesMin));
@@ -64,7 +66,7 @@ public record DurableSettings(
             Section topic, List<String> stored, Duration maxAge, long bytesMin) {
         List<String> texts = topic.texts(RETENTION, List.of());
         if (texts.size() > PATTERNS_MAX) {
-            throw topic.bad(RETENTION, "must have at most " + PATTERNS_MAX + " rules, had " + texts.size());
+            throw topic.invalid(RETENTION, "must have at most " + PATTERNS_MAX + " rules, had " + texts.size());
         }
         List<RetentionRule> rules = new ArrayList<>();
         for (String text : texts) {
@@ -72,16 +74,16 @@ public record DurableSettings(
             try {
                 rule = RetentionRule.parse(text, maxAge, bytesMin);
             } catch (IllegalArgumentException e) {
-                throw topic.bad(RETENTION, "'" + text + "' is not a rule: " + e.getMessage());
+                throw topic.invalid(RETENTION, "'" + text + "' is not a rule: " + e.getMessage());
             }
             // Each of the two mistakes checked below would silently delete messages that the rule was meant to keep.
             String key = rule.pattern().key();
             if (!stored.isEmpty() && !KnownStore.covers(stored, key, false)) {
-                throw topic.bad(RETENTION, "'" + text + "' matches no topic of " + topic.full("durable"));
+                throw topic.invalid(RETENTION, "'" + text + "' matches no topic of " + topic.fullPath("durable"));
             }
             if (KnownStore.covers(
                     rules.stream().map(earlier -> earlier.pattern().text()).toList(), key, true)) {
-                throw topic.bad(
+                throw topic.invalid(
                         RETENTION, "'" + text + "' never applies, because an earlier rule matches first; move it up");
             }
             rules.add(rule);
@@ -90,7 +92,7 @@ public record DurableSettings(
     }
 
     /** Returns the number of a topic's rule, from 1; 0 if it has none. */
-    int ruleOf(String topic) {
+    int ruleNumberOf(String topic) {
         for (int i = 0; i < retention.size(); i++) {
             if (retention.get(i).pattern().matches(topic)) {
                 return i + 1;
@@ -99,7 +101,7 @@ public record DurableSettings(
         return 0;
     }
 
-    /** Returns the limits for a result of {@link #ruleOf}. */
+    /** Returns the limits for a result of {@link #ruleNumberOf}. */
     RetentionRule rule(int number) {
         return number == 0
                 ? new RetentionRule(new TopicFilter(">"), maxAge, RetentionRule.UNLIMITED, RetentionRule.UNLIMITED)
@@ -122,7 +124,7 @@ public record DurableSettings(
                 .reduce(maxAge, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 
-    List<String> keys() {
+    List<String> patternKeys() {
         return patterns.stream().map(pattern -> new TopicFilter(pattern).key()).toList();
     }
 }

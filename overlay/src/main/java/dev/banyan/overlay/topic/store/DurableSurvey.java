@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link DurableReport} from all members, and contributes this node's part. */
 final class DurableSurvey {
-    static final String QUERY = QueryService.RESERVED + "durable-topics";
+    static final String QUERY = QueryService.RESERVED_PREFIX + "durable-topics";
     private static final TopicCodec<DurableReport> CODEC = TopicCodec.cbor(DurableReport.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration LAG_TIMEOUT = Duration.ofSeconds(2);
@@ -109,7 +109,7 @@ final class DurableSurvey {
             topics.complete(List.of());
         } else {
             store.access(
-                    database -> database.topics(context.host.node(), ROWS_MAX),
+                    database -> database.largestTopics(context.host.node(), ROWS_MAX),
                     topics::complete,
                     cause -> topics.complete(List.of()));
         }
@@ -130,7 +130,7 @@ final class DurableSurvey {
 
     /** Counts the stored messages that a durable subscriber has not processed. Completes on the loop, within {@link #LAG_TIMEOUT}. */
     CompletableFuture<DurableReport.DurableSubscriber> lag(String name, ReadPosition position) {
-        return new LagCount(name, position).start();
+        return new LagMeasurement(name, position).start();
     }
 
     private byte[] encode(List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
@@ -157,13 +157,13 @@ final class DurableSurvey {
     }
 
     /** Measures a subscriber's lag by comparing a copy of its position with the streams that the stores list. */
-    private final class LagCount implements StoreListing.Owner {
+    private final class LagMeasurement implements StoreListing.Owner {
         private final String name;
         private final ReadPosition copy;
         private final StoreListing listing;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-        LagCount(String name, ReadPosition position) {
+        LagMeasurement(String name, ReadPosition position) {
             this.name = name;
             this.copy = ReadPosition.restore(position.save());
             this.listing = new StoreListing(context, copy, false, this);
@@ -187,9 +187,9 @@ final class DurableSurvey {
         }
 
         @Override
-        public void listed(List<StreamSummary> streams, boolean forgotten) {
+        public void pageReceived(List<StreamSummary> streams, boolean forgotten) {
             for (StreamSummary summary : streams) {
-                Bookmark bookmark = copy.listed(summary, 0);
+                Bookmark bookmark = copy.recordListed(summary, 0);
                 Removed removed = summary.removed();
                 if (bookmark != null && removed != null) {
                     bookmark.done = Math.max(bookmark.done, Math.min(bookmark.known, removed.upTo()));
@@ -202,12 +202,12 @@ final class DurableSurvey {
 
         @Override
         public void passEnded(boolean complete) {
-            ended.complete(listing.unlisted().isEmpty());
+            ended.complete(listing.pendingStores().isEmpty());
         }
 
         @Override
         public void advance() {
-            listing.next();
+            listing.requestNextPage();
         }
     }
 }

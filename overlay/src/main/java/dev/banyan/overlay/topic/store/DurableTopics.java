@@ -50,8 +50,8 @@ public final class DurableTopics implements PacketListener {
     /** The message header by which stores recognize a repeated request. Its value is the idempotency key, a dot, and the index of the message in its request. */
     public static final String KEY_HEADER = "banyan-idempotency-key";
 
-    static final String TABLE = Tables.RESERVED + "topic-stores";
-    private static final String QUERY = StateMessage.Asked.TO_ROOT + "topic-stores";
+    static final String TABLE = Tables.RESERVED_PREFIX + "topic-stores";
+    private static final String QUERY = StateMessage.Asked.TO_ROOT_PREFIX + "topic-stores";
 
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -85,7 +85,7 @@ public final class DurableTopics implements PacketListener {
     private final Wiring wiring;
 
     /** The parent that has been asked for its list of stores, and has not responded yet. */
-    private final AtomicReference<@Nullable String> discovery = new AtomicReference<>();
+    private final AtomicReference<@Nullable String> pendingParent = new AtomicReference<>();
 
     private final Lazy<StoreService> service;
 
@@ -98,14 +98,14 @@ public final class DurableTopics implements PacketListener {
         long joinedNanos = wiring.nanoClock().getAsLong();
         this.wiring = wiring;
         this.service = new Lazy<>(() -> new StoreService(
-                wiring, joinedNanos, () -> wiring.awaitsContact().getAsBoolean() || discovery.get() != null));
+                wiring, joinedNanos, () -> wiring.awaitsContact().getAsBoolean() || pendingParent.get() != null));
         if (!wiring.settings().patterns().isEmpty()
                 || wiring.directory().filter(Files::exists).isPresent()) {
             service.start();
         }
         wiring.tables().startOnValue(TABLE, service);
         wiring.queries().startOnQuery(DurableSurvey.QUERY, service);
-        wiring.queries().respondTo(QUERY, this::exchange);
+        wiring.queries().respondTo(QUERY, this::exchangeStores);
     }
 
     /** Starts to store messages and to track the other stores. */
@@ -119,8 +119,8 @@ public final class DurableTopics implements PacketListener {
     }
 
     @Override
-    public void returned(byte[] head) {
-        service.ifStarted().ifPresent(started -> started.returned(head));
+    public void undeliverable(byte[] head) {
+        service.ifStarted().ifPresent(started -> started.packetReturned(head));
     }
 
     private boolean isUnused() {
@@ -135,16 +135,16 @@ public final class DurableTopics implements PacketListener {
         return result;
     }
 
-    private CompletableFuture<byte[]> exchange(byte[] childStores) {
+    private CompletableFuture<byte[]> exchangeStores(byte[] childStores) {
         return childStores.length == 0 && isUnused()
                 ? CompletableFuture.completedFuture(new byte[0])
-                : service.get().exchange(childStores, wiring.responseBytesMax());
+                : service.get().exchangeWithChild(childStores, wiring.responseBytesMax());
     }
 
     /** Exchanges the known stores, including offline ones, with a new parent. The result never fails. */
-    public CompletionStage<Boolean> discover(String parent) {
+    public CompletionStage<Boolean> discoverStores(String parent) {
         CompletableFuture<Boolean> discovered = new CompletableFuture<>();
-        discovery.set(parent);
+        pendingParent.set(parent);
         ask(parent, discovered, 1);
         return discovered;
     }
@@ -153,14 +153,15 @@ public final class DurableTopics implements PacketListener {
         AtomicBoolean responded = new AtomicBoolean();
         long askedNanos = wiring.nanoClock().getAsLong();
         Consumer<Boolean> end = known -> {
-            discovery.updateAndGet(asked -> parent.equals(asked) ? null : asked);
+            pendingParent.updateAndGet(asked -> parent.equals(asked) ? null : asked);
             discovered.complete(known);
         };
         try {
             wiring.queries()
-                    .poll(QUERY, this::export, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
+                    .poll(QUERY, this::exportStores, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
                         responded.set(true);
-                        var unused = learn(parent, answer).whenComplete((done, failure) -> end.accept(failure == null));
+                        var unused = learnStores(parent, answer)
+                                .whenComplete((done, failure) -> end.accept(failure == null));
                     })
                     .thenRun(() -> {
                         if (responded.get()) {
@@ -169,7 +170,7 @@ public final class DurableTopics implements PacketListener {
                         // A parent that has left ends the query at once.
                         boolean timedOut =
                                 wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
-                        if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(discovery.get())) {
+                        if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(pendingParent.get())) {
                             discovered.complete(false);
                             ask(parent, discovered, attempt + 1);
                         } else {
@@ -181,11 +182,11 @@ public final class DurableTopics implements PacketListener {
         }
     }
 
-    private byte[] export(int bytesMax) {
+    private byte[] exportStores(int bytesMax) {
         return isUnused() ? new byte[0] : service.get().catalog.export(bytesMax);
     }
 
-    private CompletableFuture<Void> learn(String parent, StateMessage.Answer answer) {
+    private CompletableFuture<Void> learnStores(String parent, StateMessage.Answer answer) {
         byte[] stores = answer.value().map(Value::bytes).orElse(new byte[0]);
         return stores.length == 0 && isUnused()
                 ? CompletableFuture.completedFuture(null)
@@ -198,7 +199,7 @@ public final class DurableTopics implements PacketListener {
             return Optional.empty();
         }
         StoreContext context = service.get().context;
-        List<KnownStore> stores = context.catalog.of(request.key());
+        List<KnownStore> stores = context.catalog.storesOf(request.key());
         boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
                 && !context.responsiveStores(request.key()).isEmpty();
         boolean usesStores = request.needsStore()
@@ -210,14 +211,14 @@ public final class DurableTopics implements PacketListener {
     }
 
     /** Returns a tracker for the stored acknowledgements of a publisher. Its results complete on {@code callbacks}. */
-    public StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
+    public StoredAcks newAckTracker(StreamId stream, int copies, Duration timeout, Executor callbacks) {
         return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
 
     /** Completes when enough stores have a publisher's messages, from the message of receipt {@code first} up to number {@code last}. */
     public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
         CompletableFuture<Integer> stored = new CompletableFuture<>();
-        acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
+        newAckTracker(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
                 .await(first.number(), last, stored);
         return stored;
     }
@@ -256,7 +257,7 @@ public final class DurableTopics implements PacketListener {
     public List<String> storedPatterns() {
         return isUnused()
                 ? List.of()
-                : wiring.tables().reserved(TABLE, TopicCodec.cbor(KnownStore.class)).all().stream()
+                : wiring.tables().reservedTable(TABLE, TopicCodec.cbor(KnownStore.class)).all().stream()
                         .filter(store -> store.alive() && store.value().isValid())
                         .flatMap(store -> store.value().patterns().stream())
                         .distinct()
@@ -265,8 +266,8 @@ public final class DurableTopics implements PacketListener {
     }
 
     /** Returns a test for whether a known node stores the topic. The test is cheap enough to run for every batch. For one thread at a time. */
-    public BooleanSupplier presence(String topic) {
-        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.presence(topic));
+    public BooleanSupplier storedCheck(String topic) {
+        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.hasStoreTest(topic));
         return () -> !isUnused() && known.get().getAsBoolean();
     }
 
@@ -275,7 +276,7 @@ public final class DurableTopics implements PacketListener {
         return isUnused()
                 ? CompletableFuture.completedStage(false)
                 : CompletableFuture.supplyAsync(
-                        () -> !service.get().catalog.of(topic).isEmpty(),
+                        () -> !service.get().catalog.storesOf(topic).isEmpty(),
                         service.get().host.loop());
     }
 
@@ -301,7 +302,7 @@ public final class DurableTopics implements PacketListener {
     }
 
     /** Saves the position of a durable name, with all acknowledgements so far. */
-    public CompletionStage<Void> save(String name) {
+    public CompletionStage<Void> savePosition(String name) {
         return onLoop((started, saved) -> started.names.flush(name, saved));
     }
 
@@ -315,7 +316,7 @@ public final class DurableTopics implements PacketListener {
 
     /** Starts to measure the lags for a later {@link #status}, unless they are recent. */
     public void measureLags() {
-        service.ifStarted().ifPresent(started -> started.host.loop().execute(started.lags::measure));
+        service.ifStarted().ifPresent(started -> started.host.loop().execute(started.lags::measureIfDue));
     }
 
     /** Copies this node's stored messages to a new file at an absolute path. Fails if the node has no store. */
@@ -328,7 +329,7 @@ public final class DurableTopics implements PacketListener {
     }
 
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */
-    public CompletionStage<Boolean> delete(String name) {
+    public CompletionStage<Boolean> deleteName(String name) {
         return onLoop((started, existed) -> started.names.delete(name, existed));
     }
 

@@ -31,10 +31,11 @@ final class ForgottenStreams {
                         + " GROUP BY topic ON CONFLICT DO UPDATE SET revision = excluded.revision, micros = max(micros, excluded.micros)",
                 revision);
         sql.update("DELETE" + forgotten, revision);
-        long excess = sql.number("SELECT revision FROM forgotten ORDER BY revision DESC LIMIT 1 OFFSET ?", TOPICS_MAX);
+        long excess =
+                sql.queryLong("SELECT revision FROM forgotten ORDER BY revision DESC LIMIT 1 OFFSET ?", TOPICS_MAX);
         if (excess > 0) {
             addForAllTopics(
-                    new Extent(excess, sql.number("SELECT max(micros) FROM forgotten WHERE revision <= ?", excess)));
+                    new Extent(excess, sql.queryLong("SELECT max(micros) FROM forgotten WHERE revision <= ?", excess)));
             sql.update("DELETE FROM forgotten WHERE revision <= ?", excess);
         }
     }
@@ -46,7 +47,7 @@ final class ForgottenStreams {
     }
 
     /** Returns the extent of the forgotten streams that a listing would include. */
-    Extent of(StoreMessage.ListStreams request) throws SQLException {
+    Extent extentFor(StoreMessage.ListStreams request) throws SQLException {
         Extent all = new Extent(counters.get("forgotten-revision"), counters.get("forgotten-micros"));
         return sql
                 .query(

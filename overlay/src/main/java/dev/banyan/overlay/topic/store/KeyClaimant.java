@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
  * order of their names, so that two claimants cannot block each other, and renews a granted claim until publishing has ended. On {@link StoreHost#loop}.
  */
 final class KeyClaimant implements StoreContext.Activity {
-    private static final Duration RENEWAL = Duration.ofSeconds(2);
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
     /** One pass over the stores. */
     private static final class Round {
@@ -65,25 +65,25 @@ final class KeyClaimant implements StoreContext.Activity {
         if (ended.isDone()) {
             context.remove(this);
         } else if (!result.isDone() && !isAsking) {
-            begin();
-        } else if (result.isDone() && context.host.hasElapsed(RENEWAL, renewedNanos)) {
+            beginRound();
+        } else if (result.isDone() && context.host.hasElapsed(RENEWAL_INTERVAL, renewedNanos)) {
             renewedNanos = context.host.nanos();
             context.askAll(stores().stream().filter(KnownStore::online).toList(), request.renewal(), unused -> {});
         }
     }
 
     private List<KnownStore> stores() {
-        return context.catalog.of(request.topic()).stream()
+        return context.catalog.storesOf(request.topic()).stream()
                 .filter(KnownStore::indexesKeys)
                 .sorted(Comparator.comparing(KnownStore::node))
                 .toList();
     }
 
-    private void begin() {
+    private void beginRound() {
         List<KnownStore> stores = stores();
-        List<KnownStore> all = context.catalog.of(request.topic());
-        if (all.isEmpty() && !context.hasDiscovered(beganNanos)) {
-            retry("this node has not yet learned which nodes store the topic");
+        List<KnownStore> all = context.catalog.storesOf(request.topic());
+        if (all.isEmpty() && !context.isDiscoveryOver(beganNanos)) {
+            retryOrTimeOut("this node has not yet learned which nodes store the topic");
             return;
         }
         // Stores of 0.3.0 know no keys, and must not stop publishers during an upgrade.
@@ -109,14 +109,14 @@ final class KeyClaimant implements StoreContext.Activity {
     private void askNext(Round round, int storeCount) {
         KnownStore store = round.unasked.poll();
         if (store == null) {
-            end(round, storeCount);
+            endRound(round, storeCount);
             return;
         }
         context.client.ask(store, request, response -> {
             if (!(response instanceof KeyState state)) {
                 round.obstacles.add(store.node() + " has not responded"
                         + (response instanceof StoreMessage.Failed failed ? ": " + failed.cause() : ""));
-            } else if (!add(round, store, state)) {
+            } else if (!recordVerdict(round, store, state)) {
                 return;
             }
             askNext(round, storeCount);
@@ -124,7 +124,7 @@ final class KeyClaimant implements StoreContext.Activity {
     }
 
     /** Returns whether the round continues with the next store. */
-    private boolean add(Round round, KnownStore store, KeyState state) {
+    private boolean recordVerdict(Round round, KnownStore store, KeyState state) {
         switch (state.verdict()) {
             case PUBLISHED -> {
                 context.remove(this);
@@ -132,7 +132,7 @@ final class KeyClaimant implements StoreContext.Activity {
                 return false;
             }
             case HELD -> {
-                retry(state.detail() + " is handling a request with this key");
+                retryOrTimeOut(state.detail() + " is handling a request with this key");
                 return false;
             }
             case STARTING -> round.obstacles.add(store.node() + " is starting");
@@ -147,13 +147,13 @@ final class KeyClaimant implements StoreContext.Activity {
     }
 
     /** Taking over another node's lapsed claim needs every store's verdict, because a silent store may have the previous holder's messages. */
-    private void end(Round round, int storeCount) {
+    private void endRound(Round round, int storeCount) {
         if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
             grant();
         } else if (round.failingCount == storeCount) {
             fail(String.join(", ", round.obstacles));
         } else {
-            retry(String.join(", ", round.obstacles));
+            retryOrTimeOut(String.join(", ", round.obstacles));
         }
     }
 
@@ -163,7 +163,7 @@ final class KeyClaimant implements StoreContext.Activity {
     }
 
     /** The next tick starts another round. */
-    private void retry(String obstacle) {
+    private void retryOrTimeOut(String obstacle) {
         isAsking = false;
         if (context.host.hasElapsed(timeout, beganNanos)) {
             fail(obstacle);

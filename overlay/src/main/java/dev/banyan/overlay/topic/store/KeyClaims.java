@@ -21,7 +21,7 @@ final class KeyClaims {
     static final Duration RECOVERY = Duration.ofSeconds(5);
 
     /** How long a lapsed claim is remembered. It shows that an offline store may have the messages. */
-    private static final Duration REMEMBERED = Duration.ofMinutes(15);
+    private static final Duration LAPSED_RETENTION = Duration.ofMinutes(15);
 
     /** With more claims than this, lapsed claims are forgotten early. */
     private static final int LAPSED_MAX = 20_000;
@@ -85,7 +85,7 @@ final class KeyClaims {
     private void forgetOld(long nowNanos) {
         Iterator<Claim> oldest = claims.values().iterator();
         while (oldest.hasNext()
-                && isOlderThan(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : REMEMBERED, nowNanos)) {
+                && isOlderThan(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : LAPSED_RETENTION, nowNanos)) {
             oldest.remove();
         }
     }

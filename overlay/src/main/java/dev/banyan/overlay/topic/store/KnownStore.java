@@ -63,7 +63,7 @@ record KnownStore(
             for (String pattern : patterns) {
                 TopicFilter unused = new TopicFilter(pattern);
             }
-            StreamId.checkedTopic(address);
+            StreamId.requireValidTopic(address);
             return true;
         } catch (IllegalArgumentException e) {
             return false;
@@ -74,7 +74,7 @@ record KnownStore(
         return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol, rules);
     }
 
-    KnownStore offline(long nowMillis) {
+    KnownStore asOffline(long nowMillis) {
         return online() || offlineSinceMillis > nowMillis
                 ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis, protocol, rules)
                 : this;

@@ -17,7 +17,7 @@ record ListedStores(TopicRules rules) {
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
 
-    /** Whether a store has some topic that matches the key, and is permitted for it. {@link #confine} makes false positives harmless. */
+    /** Whether a store has some topic that matches the key, and is permitted for it. {@link #filterResponse} makes false positives harmless. */
     boolean storesAnyOf(KnownStore store, String key) {
         if (!rules.restricts(key)) {
             return store.storesAnyOf(key);
@@ -86,15 +86,15 @@ record ListedStores(TopicRules rules) {
         return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
     }
 
-    /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#answers answer} the request. */
-    StoreMessage confine(String node, StoreMessage request, StoreMessage response) {
+    /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#isValidResponseTo answer} the request. */
+    StoreMessage filterResponse(String node, StoreMessage request, StoreMessage response) {
         if (rules.isEmpty() || rules.permits(ALL_TOPICS, node)) {
             return response;
         }
         List<StreamKey> asked = streamsOf(request);
         IntPredicate isPermitted = i -> rules.permits(asked.get(i).topic(), node);
         if (response instanceof StoreMessage.Page page) {
-            return page.with(page.streams().stream()
+            return page.withStreams(page.streams().stream()
                     .filter(summary -> rules.permits(summary.stream().topic(), node))
                     .toList());
         } else if (response instanceof StoreMessage.LogPage page) {

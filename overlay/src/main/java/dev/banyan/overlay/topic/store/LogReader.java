@@ -25,7 +25,7 @@ final class LogReader {
         MergedStream discovered(StreamSummary summary);
 
         /** Called when messages of the stream have been queued for delivery, or have proved to be unwanted. */
-        void placed(MergedStream stream);
+        void queued(MergedStream stream);
 
         /** All messages up to this stamp have been delivered. */
         void deliveredUpTo(long stamp);
@@ -55,12 +55,12 @@ final class LogReader {
     private final List<Placement> round = new ArrayList<>();
 
     /** The stamp after which the next round starts. */
-    private long after = UNSET;
+    private long afterStamp = UNSET;
 
     /** The highest stamp up to which a round has read. */
-    private long scanned;
+    private long scannedStamp;
 
-    /** Whether every awaited store has answered all requests that led to {@link #after}. */
+    /** Whether every awaited store has answered all requests that led to {@link #afterStamp}. */
     private boolean complete;
 
     private long completeUpTo;
@@ -87,27 +87,27 @@ final class LogReader {
 
     /** Continues reading until a round that begins after this call reaches the end of the log. */
     void restart() {
-        after = caughtUp ? UNSET : after;
+        afterStamp = caughtUp ? UNSET : afterStamp;
         caughtUp = false;
         outdated = true;
     }
 
     /** Notes a stream whose next message may precede the part of the log that remains. */
-    void seek(MergedStream stream) {
+    void requestRewind(MergedStream stream) {
         awaitingFindStamps.add(stream);
     }
 
-    /** Notes a stream whose messages up to {@link ReadPosition#floorStamp} are still to be skipped. */
-    void locate(MergedStream stream) {
+    /** Notes a stream whose messages up to {@link ReadPosition#skipUpToStamp} are still to be skipped. */
+    void requestSkip(MergedStream stream) {
         awaitingFindNumbers.add(stream);
     }
 
-    boolean isLocating(MergedStream stream) {
+    boolean isSkipPending(MergedStream stream) {
         return awaitingFindNumbers.contains(stream);
     }
 
-    /** Cancels {@link #locate} for a stream that began after the subscription, and so has nothing to skip. */
-    void forgoLocating(MergedStream stream) {
+    /** Cancels {@link #requestSkip} for a stream that began after the subscription, and so has nothing to skip. */
+    void cancelSkip(MergedStream stream) {
         awaitingFindNumbers.remove(stream);
     }
 
@@ -120,25 +120,25 @@ final class LogReader {
     }
 
     /** Takes the next step, if one is due. Returns whether it has queued messages or caught up. */
-    boolean next() {
+    boolean step() {
         if (caughtUp || asking || paused || cancelled) {
             return false;
         }
-        if (after == UNSET) {
-            after = Math.max(position.listedStamp, scanned);
-            complete = after <= Math.max(position.listedStamp, completeUpTo);
+        if (afterStamp == UNSET) {
+            afterStamp = Math.max(position.listedStamp, scannedStamp);
+            complete = afterStamp <= Math.max(position.listedStamp, completeUpTo);
         }
         if (!awaitingFindNumbers.isEmpty()) {
             findNumbers();
         } else if (!awaitingFindStamps.isEmpty() && round.isEmpty()) {
             findStamps();
         } else if (!singles.isEmpty() || !round.isEmpty() || exhausted) {
-            place();
+            queueRound();
             return true;
         } else if (!turns.hasStoredTurns()) {
             if (complete && turns.stalled().isEmpty()) {
-                completeUpTo = after;
-                owner.deliveredUpTo(after);
+                completeUpTo = afterStamp;
+                owner.deliveredUpTo(afterStamp);
             }
             readRound();
         }
@@ -180,7 +180,7 @@ final class LogReader {
         List<MergedStream> batch = batchOf(awaitingFindNumbers);
         List<StreamKey> keys =
                 batch.stream().map(stream -> stream.bookmark.stream).toList();
-        ask(new StoreMessage.FindNumbers(keys, position.floorStamp), responses -> {
+        ask(new StoreMessage.FindNumbers(keys, position.skipUpToStamp), responses -> {
             for (int i = 0; i < batch.size(); i++) {
                 MergedStream stream = batch.get(i);
                 awaitingFindNumbers.remove(stream);
@@ -188,7 +188,7 @@ final class LogReader {
                         responses.isEmpty()
                                 ? stream.optionalUpTo
                                 : found(responses, i).max().orElse(0));
-                owner.placed(stream);
+                owner.queued(stream);
             }
         });
     }
@@ -197,7 +197,7 @@ final class LogReader {
     private void findStamps() {
         List<MergedStream> batch = batchOf(awaitingFindStamps);
         List<StoreMessage.Read> reads = batch.stream()
-                .map(stream -> stream.read(stream.firstUnqueued(), stream.bookmark.known))
+                .map(stream -> stream.readRequest(stream.firstUnqueued(), stream.bookmark.known))
                 .toList();
         ask(new StoreMessage.FindStamps(reads), responses -> {
             for (int i = 0; i < batch.size(); i++) {
@@ -205,13 +205,13 @@ final class LogReader {
                 StoreMessage.Read read = reads.get(i);
                 awaitingFindStamps.remove(stream);
                 long stamp = found(responses, i).min().orElse(Long.MAX_VALUE);
-                if (stamp > after) {
+                if (stamp > afterStamp) {
                     continue;
                 }
                 if (read.from() == read.to()) {
                     singles.add(new Placement(stream, read.to(), stamp));
                 } else {
-                    after = stamp - 1;
+                    afterStamp = stamp - 1;
                 }
             }
         });
@@ -219,21 +219,21 @@ final class LogReader {
 
     private void readRound() {
         outdated = false;
-        long from = after;
-        StoreMessage.ListStreams streams = position.nextPage(0, false);
+        long from = afterStamp;
+        StoreMessage.ListStreams streams = position.nextPageRequest(0, false);
         ask(new StoreMessage.ReadLog(streams, from, position.latestClock), responses -> {
             List<StoreMessage.LogPage> pages = responses.stream()
                     .filter(StoreMessage.LogPage.class::isInstance)
                     .map(StoreMessage.LogPage.class::cast)
                     .toList();
             exhausted = !outdated && pages.stream().noneMatch(StoreMessage.LogPage::more);
-            after = Math.max(
+            afterStamp = Math.max(
                     from,
                     pages.stream().mapToLong(StoreMessage.LogPage::upTo).min().orElse(from));
             pages.forEach(page -> position.latestClock = Math.max(position.latestClock, page.upTo()));
-            scanned = Math.max(scanned, after);
+            scannedStamp = Math.max(scannedStamp, afterStamp);
             for (StoreMessage.LogPage page : pages) {
-                collect(page, exhausted ? Long.MAX_VALUE : after);
+                collect(page, exhausted ? Long.MAX_VALUE : afterStamp);
             }
         });
     }
@@ -252,14 +252,14 @@ final class LogReader {
         }
     }
 
-    private void place() {
-        singles.stream().filter(single -> single.stamp() <= after).forEach(round::add);
+    private void queueRound() {
+        singles.stream().filter(single -> single.stamp() <= afterStamp).forEach(round::add);
         singles.clear();
         round.sort(Comparator.comparingLong(Placement::stamp));
         for (Placement placement : round) {
             MergedStream stream = placement.stream();
             turns.add(stream, Math.min(placement.last(), stream.bookmark.known), false);
-            owner.placed(stream);
+            owner.queued(stream);
         }
         round.clear();
         caughtUp = exhausted && !outdated;

@@ -9,9 +9,9 @@ final class LossNotices {
     private final MergedStream.Output output;
     private final ReadPosition position;
 
-    private boolean absenceChecked;
+    private boolean outagesChecked;
     private boolean deferred;
-    private long unacknowledged;
+    private long unacknowledgedCount;
 
     LossNotices(StoreContext context, MergedStream.Output output) {
         this.context = context;
@@ -19,17 +19,17 @@ final class LossNotices {
         this.position = output.position;
     }
 
-    void send() {
-        send(false);
+    void report() {
+        report(false);
     }
 
-    /** @param sparesStored whether only messages that no store has acknowledged can be missing */
-    private void send(boolean sparesStored) {
+    /** @param onlyUnstoredLost whether only messages that no store has acknowledged can be missing */
+    private void report(boolean onlyUnstoredLost) {
         deferred = false;
-        unacknowledged++;
+        unacknowledgedCount++;
         position.owesNotice = true;
         position.dirty = true;
-        if (sparesStored) {
+        if (onlyUnstoredLost) {
             output.listener.storesInterrupted();
         } else {
             output.listener.interrupted();
@@ -37,8 +37,8 @@ final class LossNotices {
     }
 
     void acknowledged() {
-        unacknowledged = Math.max(0, unacknowledged - 1);
-        position.owesNotice = unacknowledged > 0;
+        unacknowledgedCount = Math.max(0, unacknowledgedCount - 1);
+        position.owesNotice = unacknowledgedCount > 0;
     }
 
     /** Whether the report of an interruption is postponed, because the stores may still supply the missed messages. */
@@ -48,8 +48,8 @@ final class LossNotices {
 
     /** Reports an interruption of live delivery, or defers the report. Returns {@link #isDeferred}. */
     boolean liveInterrupted() {
-        if (output.acknowledges || !context.catalog.isFullyStored(position.key)) {
-            send();
+        if (output.autoAcknowledges || !context.catalog.isFullyStored(position.key)) {
+            report();
         } else {
             deferred = true;
         }
@@ -68,10 +68,10 @@ final class LossNotices {
         if (deferred) {
             boolean fullyStored = context.catalog.isFullyStored(position.key);
             boolean unrecoverable = unlisted.isEmpty()
-                    ? !isCovered()
+                    ? !hasContinuousStore()
                     : !replaying && !unlisted.stream().allMatch(context::isAwaited);
             if (!fullyStored || unrecoverable) {
-                send(fullyStored && unlisted.isEmpty());
+                report(fullyStored && unlisted.isEmpty());
             } else if (unlisted.isEmpty()) {
                 deferred = false;
             }
@@ -82,29 +82,31 @@ final class LossNotices {
     }
 
     /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
-    private boolean isCovered() {
-        return context.catalog.of(position.key).stream()
+    private boolean hasContinuousStore() {
+        return context.catalog.storesOf(position.key).stream()
                 .anyMatch(store -> store.online()
-                        && position.isContinuous(store.id())
-                        && context.host.listed().storesAllOf(store, position.key));
+                        && position.hasRecordedThroughout(store.id())
+                        && context.host.listedStores().storesAllOf(store, position.key));
     }
 
     /** Reports an interruption if a store is gone and no other has recorded its topics throughout, or if all stores had outages. */
     private void reportLostStores(boolean replaying, boolean complete) {
-        List<KnownStore> stores = context.catalog.of(position.key);
+        List<KnownStore> stores = context.catalog.storesOf(position.key);
         // After its replay, a subscription without a durable name reports each lapse of live delivery itself.
-        boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
-        if (lost || (!absenceChecked && wentUnrecorded(stores))) {
-            send(!lost && complete);
+        boolean lost =
+                position.forgetStoresExcept(stores) && !hasContinuousStore() && (replaying || !output.autoAcknowledges);
+        if (lost || (!outagesChecked && hadOutageOfAllStores(stores))) {
+            report(!lost && complete);
         }
-        absenceChecked = true;
+        outagesChecked = true;
     }
 
     /** Whether there may have been a time, while the durable name was not in use, at which no store recorded its topics. */
-    private boolean wentUnrecorded(List<KnownStore> stores) {
-        return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
+    private boolean hadOutageOfAllStores(List<KnownStore> stores) {
+        return stores.stream()
+                        .anyMatch(store -> position.newOutagesOf(store.id()).orElse(0) > 0)
                 && stores.stream()
-                        .noneMatch(store -> position.outagesOf(store.id()).orElse(1) == 0
-                                && context.host.listed().storesAllOf(store, position.key));
+                        .noneMatch(store -> position.newOutagesOf(store.id()).orElse(1) == 0
+                                && context.host.listedStores().storesAllOf(store, position.key));
     }
 }

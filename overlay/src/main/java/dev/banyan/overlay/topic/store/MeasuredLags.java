@@ -19,7 +19,7 @@ final class MeasuredLags {
 
     private final StoreHost host;
     private final DurableNames names;
-    private final BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> count;
+    private final BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> measureLag;
 
     /** Bounded by the limit on durable names. */
     private final Map<String, Long> lags = new ConcurrentSkipListMap<>();
@@ -30,10 +30,10 @@ final class MeasuredLags {
     MeasuredLags(
             StoreHost host,
             DurableNames names,
-            BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> count) {
+            BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> measureLag) {
         this.host = host;
         this.names = names;
-        this.count = count;
+        this.measureLag = measureLag;
         this.endedNanos = host.nanos() - PAUSE.toNanos();
     }
 
@@ -42,26 +42,27 @@ final class MeasuredLags {
         return new TreeMap<>(lags);
     }
 
-    void measure() {
+    void measureIfDue() {
         lags.keySet().retainAll(names.positions().keySet());
         if (!measuring && !names.positions().isEmpty() && host.hasElapsed(PAUSE, endedNanos)) {
             measuring = true;
-            next(names.positions().keySet().stream().toList().iterator());
+            measureNext(names.positions().keySet().stream().toList().iterator());
         }
     }
 
-    private void next(Iterator<String> remaining) {
+    private void measureNext(Iterator<String> remaining) {
         while (remaining.hasNext()) {
             String name = remaining.next();
             ReadPosition position = names.positions().get(name);
             if (position != null) {
-                var unused = count.apply(name, position)
+                var unused = measureLag
+                        .apply(name, position)
                         .whenCompleteAsync(
                                 (subscriber, failure) -> {
                                     if (subscriber != null) {
                                         lags.put(name, subscriber.lag());
                                     }
-                                    next(remaining);
+                                    measureNext(remaining);
                                 },
                                 host.loop());
                 return;

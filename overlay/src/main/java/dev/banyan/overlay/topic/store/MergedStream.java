@@ -21,7 +21,7 @@ final class MergedStream {
         final ReadPosition position;
 
         /** Whether a message counts as processed once it is delivered. True for a subscription without a durable name. */
-        final boolean acknowledges;
+        final boolean autoAcknowledges;
 
         long sentBytes;
         long bufferedBytes;
@@ -30,12 +30,12 @@ final class MergedStream {
         long pinnedBytes;
 
         /** The sequence number of the next buffered chunk. */
-        private long arrivals;
+        private long nextArrival;
 
-        Output(SubscriberListener listener, ReadPosition position, boolean acknowledges) {
+        Output(SubscriberListener listener, ReadPosition position, boolean autoAcknowledges) {
             this.listener = listener;
             this.position = position;
-            this.acknowledges = acknowledges;
+            this.autoAcknowledges = autoAcknowledges;
         }
     }
 
@@ -48,21 +48,21 @@ final class MergedStream {
     long sent;
 
     /** The number of the last message that is queued for delivery in the {@link TurnQueue}. */
-    long queued;
+    long queuedUpTo;
 
     /** The number of the last message that stays queued after {@link TurnQueue#withdrawLive}. */
-    long goal;
+    long firmlyQueuedUpTo;
 
     /** The highest message number that a store's listing has shown. */
-    long listed;
+    long listedUpTo;
 
     /** Missing messages up to this number are skipped without a gap, until the first message is delivered. */
     long optionalUpTo;
 
-    boolean stored;
+    boolean hasStore;
     boolean storeOnline;
     boolean live;
-    boolean lost;
+    boolean publisherLost;
     GapReason gapReason = GapReason.RELEASED;
 
     /** The time at which a search first found that the next message had not reached a store yet. */
@@ -71,13 +71,13 @@ final class MergedStream {
     private final Output output;
     private final StreamId id;
     private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
-    private boolean announced;
+    private boolean startReported;
 
     /** The messages up to this number are never delivered. */
     private long purged;
 
     /** The messages up to this number are delivered only from a store's response, and not from the buffer. */
-    private long removed;
+    private long removedUpTo;
 
     MergedStream(Bookmark bookmark, Output output) {
         this.bookmark = bookmark;
@@ -91,7 +91,7 @@ final class MergedStream {
     }
 
     long firstUnqueued() {
-        return Math.max(queued, sent) + 1;
+        return Math.max(queuedUpTo, sent) + 1;
     }
 
     boolean needsTurn() {
@@ -102,12 +102,13 @@ final class MergedStream {
         return buffer.values();
     }
 
-    StoreMessage.Read read(long from, long to) {
-        return new StoreMessage.Read(bookmark.stream, from, to, bookmark.early ? sinceMicros() : StoreMessage.ANY_TIME);
+    StoreMessage.Read readRequest(long from, long to) {
+        return new StoreMessage.Read(
+                bookmark.stream, from, to, bookmark.beforeStartTime ? sinceMicros() : StoreMessage.ANY_TIME);
     }
 
     private long sinceMicros() {
-        return stored ? output.position.sinceMicros : output.position.unstoredSinceMicros;
+        return hasStore ? output.position.sinceMicros : output.position.unstoredSinceMicros;
     }
 
     /** Returns the number that precedes the first buffered message; the highest known number if the buffer is empty. */
@@ -116,12 +117,12 @@ final class MergedStream {
     }
 
     /** Drops the buffered messages that live delivery has supplied although a store has removed them. */
-    void remove(Removed messages) {
+    void applyRemoved(Removed messages) {
         purged = Math.max(purged, messages.purged());
-        removed = Math.max(removed, messages.upTo());
-        while (!buffer.isEmpty() && buffer.firstKey() <= removed) {
+        removedUpTo = Math.max(removedUpTo, messages.upTo());
+        while (!buffer.isEmpty() && buffer.firstKey() <= removedUpTo) {
             Buffered first = buffer.pollFirstEntry().getValue();
-            count(first, -1);
+            accountBytes(first, -1);
             add(first.chunk(), first.pinned());
         }
     }
@@ -132,41 +133,41 @@ final class MergedStream {
         if (upTo <= sent) {
             return false;
         }
-        giveUpTo(upTo);
+        reportGapUpTo(upTo);
         return true;
     }
 
     void add(Chunk whole, boolean pinned) {
         bookmark.known = Math.max(bookmark.known, whole.last());
-        skipEarly(whole);
-        if (whole.last() <= removed) {
+        skipBeforeStartTime(whole);
+        if (whole.last() <= removedUpTo) {
             return;
         }
-        Chunk chunk = whole.slice(removed + 1, whole.last());
+        Chunk chunk = whole.slice(removedUpTo + 1, whole.last());
         Buffered same = buffer.get(chunk.first());
         if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
             if (same != null) {
-                count(same, -1);
+                accountBytes(same, -1);
             }
-            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()), output.arrivals++);
+            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()), output.nextArrival++);
             buffer.put(chunk.first(), added);
-            count(added, 1);
+            accountBytes(added, 1);
         }
     }
 
     /** Skips the messages of the chunk that precede the subscription's start time, and all earlier messages. */
-    void skipEarly(Chunk chunk) {
-        if (bookmark.early) {
+    void skipBeforeStartTime(Chunk chunk) {
+        if (bookmark.beforeStartTime) {
             long wanted = chunk.firstSince(sinceMicros());
             if (wanted > chunk.first()) {
                 skipTo(wanted - 1);
             }
             // After the first wanted message, skipping ends, even if the publisher's clock goes back.
-            bookmark.early = wanted > chunk.last() || wanted > sent + 1;
+            bookmark.beforeStartTime = wanted > chunk.last() || wanted > sent + 1;
         }
     }
 
-    private void count(Buffered buffered, int sign) {
+    private void accountBytes(Buffered buffered, int sign) {
         long bytes = (long) sign * buffered.chunk().bytes().length;
         output.bufferedBytes += bytes;
         output.pinnedBytes += buffered.pinned() ? bytes : 0;
@@ -182,7 +183,7 @@ final class MergedStream {
                 output.bufferedBytes > limitBytes && oldest.hasNext(); ) {
             Buffered buffered = oldest.next();
             if (!buffered.pinned()) {
-                count(buffered, -1);
+                accountBytes(buffered, -1);
                 oldest.remove();
             }
         }
@@ -197,14 +198,14 @@ final class MergedStream {
 
     /** Sends the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
     boolean send(Chunk chunk, long upTo) {
-        skipEarly(chunk);
+        skipBeforeStartTime(chunk);
         if (chunk.first() > sent + 1 || sent < purged) {
             return false;
         }
         long last = Math.min(chunk.last(), upTo);
         if (last > sent) {
             byte[] bytes = chunk.slice(sent + 1, last).bytes();
-            announce();
+            reportStart();
             output.sentBytes += bytes.length;
             output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
             moveTo(last);
@@ -220,11 +221,11 @@ final class MergedStream {
     }
 
     /** Reports the messages up to a number as missing. */
-    void giveUpTo(long number) {
+    void reportGapUpTo(long number) {
         skipTo(Math.min(number, optionalUpTo));
         if (number > sent) {
-            announce();
-            output.listener.gap(id, new StreamPosition(number, 0), stored ? GapReason.RELEASED : gapReason);
+            reportStart();
+            output.listener.gap(id, new StreamPosition(number, 0), hasStore ? GapReason.RELEASED : gapReason);
             moveTo(number);
         }
     }
@@ -233,33 +234,33 @@ final class MergedStream {
         sent = number;
         output.position.dirty = true;
         inFlightSinceNanos = OptionalLong.empty();
-        if (output.acknowledges) {
+        if (output.autoAcknowledges) {
             bookmark.acknowledge(number);
         }
         while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= sent) {
-            count(buffer.pollFirstEntry().getValue(), -1);
+            accountBytes(buffer.pollFirstEntry().getValue(), -1);
         }
     }
 
-    private void announce() {
-        bookmark.early = false;
+    private void reportStart() {
+        bookmark.beforeStartTime = false;
         optionalUpTo = 0;
-        if (!announced) {
-            announced = true;
+        if (!startReported) {
+            startReported = true;
             output.listener.started(id, new StreamPosition(sent, 0), sent + 1);
         }
     }
 
     /** Reports the end of the stream if its publisher is closed or lost, and the stream's start has been reported. */
-    void endIfOver() {
-        if (announced && (bookmark.closed || lost)) {
-            announced = false;
+    void reportEndIfOver() {
+        if (startReported && (bookmark.closed || publisherLost)) {
+            startReported = false;
             output.listener.ended(id, bookmark.closed ? EndCause.CLOSED : EndCause.LOST);
         }
     }
 
     /** Whether this object can be discarded, because the bookmark has all its state. */
-    boolean isDispensable() {
-        return !live && !isBehind() && bookmark.done >= sent && !(announced && (bookmark.closed || lost));
+    boolean isDiscardable() {
+        return !live && !isBehind() && bookmark.done >= sent && !(startReported && (bookmark.closed || publisherLost));
     }
 }

@@ -27,8 +27,8 @@ final class MessageDatabase implements AutoCloseable {
 
     private static final int RESPONSE_BYTES = 256 << 10;
     private static final int INLINE_BYTES_MAX = 4 << 10;
-    private static final int ROWS_MAX = 512;
-    private static final int MARKS_MAX = 1024;
+    private static final int PAGE_STREAMS_MAX = 512;
+    private static final int PAGE_MARKS_MAX = 1024;
 
     private static final long HEARTBEAT_MILLIS = 10_000;
 
@@ -72,9 +72,11 @@ final class MessageDatabase implements AutoCloseable {
     /** Restores the clock's lead over the wall clock. The clock never restarts below a time that it may have reported. */
     private void restoreClock() throws SQLException {
         long saved = Math.max(
-                counters.get("clock"), Math.max(counters.get("revision"), sql.number("SELECT max(stamp) FROM marks")));
+                counters.get("clock"),
+                Math.max(counters.get("revision"), sql.queryLong("SELECT max(stamp) FROM marks")));
         long expected = clock.wallMicros() + counters.get("clock-lead");
-        clock.trust(expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
+        clock.observeTrusted(
+                expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
     }
 
     StoreClock clock() {
@@ -103,7 +105,7 @@ final class MessageDatabase implements AutoCloseable {
         return expiry;
     }
 
-    NumberRanges synced(StreamKey key) throws SQLException {
+    NumberRanges syncedRanges(StreamKey key) throws SQLException {
         return StreamRow.find(sql, key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
     }
 
@@ -119,7 +121,7 @@ final class MessageDatabase implements AutoCloseable {
     void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
         clock.observe(page.upTo());
         sql.transaction(() -> {
-            sql.update("REPLACE INTO peer_logs VALUES (?, ?, ?)", peer.node(), scope(peer), page.upTo());
+            sql.update("REPLACE INTO peer_logs VALUES (?, ?, ?)", peer.node(), progressScope(peer), page.upTo());
             writer.addMarks(page);
         });
     }
@@ -129,7 +131,7 @@ final class MessageDatabase implements AutoCloseable {
         sql.transaction(() -> writer.restoreMarks(marks));
     }
 
-    private long outages(long nowMillis) throws SQLException {
+    private long outageCount(long nowMillis) throws SQLException {
         long alive = counters.get("alive");
         return counters.get("outages")
                 + (alive > 0
@@ -145,7 +147,7 @@ final class MessageDatabase implements AutoCloseable {
     void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
         if (interrupted || Math.abs(nowMillis - counters.get("alive")) >= HEARTBEAT_MILLIS) {
             sql.transaction(() -> {
-                counters.raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
+                counters.raise("outages", outageCount(nowMillis) + (interrupted ? 1 : 0));
                 counters.set("alive", nowMillis);
                 long now = clock.next();
                 counters.set("clock", now);
@@ -165,7 +167,8 @@ final class MessageDatabase implements AutoCloseable {
 
     StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
         Predicate<StreamSummary> wanted = request.filter();
-        List<StreamRow> rows = log.changed(request.keys(), request.afterRevision(), ROWS_MAX, StreamRow::read);
+        List<StreamRow> rows =
+                log.streamsChangedAfter(request.keys(), request.afterRevision(), PAGE_STREAMS_MAX, StreamRow::read);
         List<StreamSummary> listed = new ArrayList<>();
         long revision = request.afterRevision();
         long bytes = 0;
@@ -176,32 +179,34 @@ final class MessageDatabase implements AutoCloseable {
             if (wanted.test(summary)) {
                 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
                 listed.add(summary.withRemoved(removed(row))
-                        .with(
+                        .withStampAndContent(
                                 log.stampOf(row.id(), summary.last()),
-                                inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
+                                inline ? readChunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
                 bytes += inline ? row.bytes() : 0;
             }
         }
         // Closing a publisher changes its revision, but should not move its messages behind later ones.
         listed.sort(Comparator.comparingLong(StreamSummary::stamp));
-        ForgottenStreams.Extent unlisted = forgotten.of(request);
+        ForgottenStreams.Extent unlisted = forgotten.extentFor(request);
         return new StoreMessage.Page(
                 listed,
                 revision,
-                rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
+                rows.size() == PAGE_STREAMS_MAX || bytes >= RESPONSE_BYTES,
                 unlisted.revision(),
                 unlisted.micros(),
-                new StoreEpoch(run, outages(nowMillis)),
+                new StoreEpoch(run, outageCount(nowMillis)),
                 clock.next(),
                 false);
     }
 
     StoreMessage.LogPage readLog(StoreMessage.ReadLog request) throws SQLException {
         clock.observe(request.clock());
-        List<StoreLog.Row> rows = log.after(request.streams().keys(), request.afterStamp(), MARKS_MAX);
-        boolean more = rows.size() == MARKS_MAX;
+        List<StoreLog.Row> rows = log.marksAfter(request.streams().keys(), request.afterStamp(), PAGE_MARKS_MAX);
+        boolean more = rows.size() == PAGE_MARKS_MAX;
         // Marks of different stores can have the same stamp, and a page must not end between them.
-        long upTo = more ? Math.max(rows.get(0).stamp(), rows.get(MARKS_MAX - 1).stamp() - 1) : clock.next();
+        long upTo = more
+                ? Math.max(rows.get(0).stamp(), rows.get(PAGE_MARKS_MAX - 1).stamp() - 1)
+                : clock.next();
         Predicate<StreamSummary> wanted = request.streams().filter();
         List<StreamSummary> streams = new ArrayList<>();
         List<StoreMessage.Mark> marks = new ArrayList<>();
@@ -231,7 +236,7 @@ final class MessageDatabase implements AutoCloseable {
         List<Long> stamps = new ArrayList<>();
         for (StoreMessage.Read read : truncateToBatch(request.reads())) {
             StreamRow row = StreamRow.find(sql, read.stream()).orElse(null);
-            stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), tooEarly(row, read) + 1)));
+            stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), lastTooEarly(row, read) + 1)));
         }
         return new StoreMessage.Found(stamps);
     }
@@ -271,12 +276,12 @@ final class MessageDatabase implements AutoCloseable {
         if (row == null) {
             return new StoreMessage.Content(List.of(), 0, 0, null);
         }
-        long tooEarly = tooEarly(row, request);
+        long tooEarly = lastTooEarly(row, request);
         return new StoreMessage.Content(
-                chunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
+                readChunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
                 row.summary().last(),
                 tooEarly,
-                removed(row).ifAny());
+                removed(row).nullIfNone());
     }
 
     /** Returns the removed prefix of a stream, including surplus messages that are not deleted yet. */
@@ -286,23 +291,23 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     /** Returns a number up to which the stream's messages precede the request's start time; 0 if none is known to. */
-    private long tooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
+    private long lastTooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
         if (row.expiredMicros() >= request.sinceMicros()) {
             return 0;
         }
-        long wanted = sql.number(
+        long wanted = sql.queryLong(
                 "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
                 row.id(),
                 request.sinceMicros());
         return Math.max(
                 row.expired(),
-                sql.number(
+                sql.queryLong(
                         "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
                         row.id(),
                         wanted == 0 ? Long.MAX_VALUE : wanted));
     }
 
-    private List<Chunk> chunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
+    private List<Chunk> readChunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
         List<Chunk> chunks = new ArrayList<>();
         long next = Math.max(from, removed(stream).upTo() + 1);
         long bytes = 0;
@@ -316,7 +321,7 @@ final class MessageDatabase implements AutoCloseable {
                 break;
             }
             if (!found.get(0).intact()) {
-                discard(stream.summary().stream(), found.get(0));
+                discardCorrupt(stream.summary().stream(), found.get(0));
                 continue;
             }
             Chunk chunk = found.get(0).chunk().slice(next, to);
@@ -328,7 +333,7 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     /** Deletes a corrupt chunk, and resets the progress of {@link StoreRepair}, which then copies it again. */
-    private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
+    private void discardCorrupt(StreamKey key, StoredChunk corrupt) throws SQLException {
         Chunk chunk = corrupt.chunk();
         long bytes = chunk.accountedBytes();
         StreamRow stream = StreamRow.find(sql, key).orElseThrow();
@@ -352,8 +357,9 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     /** Returns the revision up to which a peer's streams have been copied. The revision is reset if the peer is erased or this node's patterns change. */
-    long copiedFrom(KnownStore peer) throws SQLException {
-        return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
+    long copiedRevision(KnownStore peer) throws SQLException {
+        return sql.queryLong(
+                "SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), progressScope(peer));
     }
 
     /**
@@ -361,23 +367,24 @@ final class MessageDatabase implements AutoCloseable {
      *
      * @return the revision from which to continue
      */
-    long copied(KnownStore peer, long from, long to) throws SQLException {
-        if (copiedFrom(peer) == from) {
-            sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), to);
+    long advanceCopiedRevision(KnownStore peer, long from, long to) throws SQLException {
+        if (copiedRevision(peer) == from) {
+            sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), progressScope(peer), to);
         }
-        return copiedFrom(peer);
+        return copiedRevision(peer);
     }
 
     /** Returns the stamp up to which the marks of a peer have been copied. */
-    long marksCopiedFrom(KnownStore peer) throws SQLException {
-        return sql.number("SELECT stamp FROM peer_logs WHERE node = ? AND scope = ?", peer.node(), scope(peer));
+    long copiedStamp(KnownStore peer) throws SQLException {
+        return sql.queryLong(
+                "SELECT stamp FROM peer_logs WHERE node = ? AND scope = ?", peer.node(), progressScope(peer));
     }
 
-    private String scope(KnownStore peer) {
+    private String progressScope(KnownStore peer) {
         return peer.id() + " " + settings.patterns();
     }
 
-    List<DurableReport.StoredTopic> topics(String node, int limit) throws SQLException {
+    List<DurableReport.StoredTopic> largestTopics(String node, int limit) throws SQLException {
         return sql.query(
                 "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?",
                 row -> new DurableReport.StoredTopic(row.getString(1), node, row.getLong(2), row.getLong(3)),

@@ -24,10 +24,10 @@ final class MessageKeys {
     static final int KEY_LENGTH_MAX = 64;
 
     /** The maximum number of keys that one transaction deletes. */
-    private static final int EXPIRED_MAX = 4096;
+    private static final int DELETE_BATCH_MAX = 4096;
 
-    private static final ByteBuffer NAME = StandardCharsets.UTF_8.encode(DurableTopics.KEY_HEADER);
-    private static final Pattern VALUE = Pattern.compile("([\\w-]{1," + KEY_LENGTH_MAX + "})\\.(\\d{1,9})");
+    private static final ByteBuffer HEADER_NAME = StandardCharsets.UTF_8.encode(DurableTopics.KEY_HEADER);
+    private static final Pattern HEADER_VALUE = Pattern.compile("([\\w-]{1," + KEY_LENGTH_MAX + "})\\.(\\d{1,9})");
 
     /** The first {@code count} messages of one request, which have consecutive numbers from {@code first}. */
     record Publication(PublisherId publisher, long first, int count) {
@@ -51,7 +51,7 @@ final class MessageKeys {
             int lengthWord = messages.getInt(at);
             int bodyBytes = MessageFormat.bodyBytes(lengthWord);
             at += MessageFormat.HEADER_BYTES;
-            Matcher value = MessageFormat.hasHeaders(lengthWord) ? valueIn(messages.slice(at, bodyBytes)) : null;
+            Matcher value = MessageFormat.hasHeaders(lengthWord) ? matchKeyHeader(messages.slice(at, bodyBytes)) : null;
             int index = value == null ? -1 : Integer.parseInt(value.group(2));
             if (value != null && index < number) {
                 found.put(value.group(1), new Publication(stream.publisher(), number - index, index + 1));
@@ -75,21 +75,22 @@ final class MessageKeys {
     }
 
     /** Returns the header's value; null if it is absent or malformed. Decodes no other header, because this runs for every message with headers. */
-    private static @Nullable Matcher valueIn(ByteBuffer body) {
+    private static @Nullable Matcher matchKeyHeader(ByteBuffer body) {
         int count = body.remaining() < Short.BYTES ? 0 : Short.toUnsignedInt(body.getShort());
         for (; count > 0 && body.remaining() >= Short.BYTES; count--) {
             int nameBytes = Short.toUnsignedInt(body.getShort());
             if (body.remaining() < nameBytes + Integer.BYTES) {
                 return null;
             }
-            boolean isKey = nameBytes == NAME.remaining() && NAME.equals(body.slice(body.position(), nameBytes));
+            boolean isKey =
+                    nameBytes == HEADER_NAME.remaining() && HEADER_NAME.equals(body.slice(body.position(), nameBytes));
             int valueBytes = body.position(body.position() + nameBytes).getInt();
             if (valueBytes < 0 || valueBytes > body.remaining()) {
                 return null;
             }
             if (isKey) {
-                Matcher value =
-                        VALUE.matcher(StandardCharsets.ISO_8859_1.decode(body.slice(body.position(), valueBytes)));
+                Matcher value = HEADER_VALUE.matcher(
+                        StandardCharsets.ISO_8859_1.decode(body.slice(body.position(), valueBytes)));
                 return value.matches() ? value : null;
             }
             body.position(body.position() + valueBytes);
@@ -98,7 +99,7 @@ final class MessageKeys {
     }
 
     Optional<Publication> find(String topic, String key) throws SQLException {
-        return sql.first(
+        return sql.queryFirst(
                 "SELECT node, life, number, first, count FROM message_keys WHERE key = ? AND topic = ?",
                 row -> new Publication(
                         new PublisherId(row.getString(1), row.getLong(2), row.getInt(3)),
@@ -114,10 +115,10 @@ final class MessageKeys {
                 SELECT id FROM (SELECT id, stored FROM message_keys ORDER BY id LIMIT ?)
                 WHERE stored <= ? OR id <= (SELECT max(id) FROM message_keys) - ?""";
         long storedMax = nowMillis - AGE_MAX.toMillis();
-        if (sql.number(oldest, 1, storedMax, keysMax) == 0) {
+        if (sql.queryLong(oldest, 1, storedMax, keysMax) == 0) {
             return false;
         }
-        sql.update("DELETE FROM message_keys WHERE id IN (" + oldest + ")", EXPIRED_MAX, storedMax, keysMax);
-        return sql.number(oldest, 1, storedMax, keysMax) != 0;
+        sql.update("DELETE FROM message_keys WHERE id IN (" + oldest + ")", DELETE_BATCH_MAX, storedMax, keysMax);
+        return sql.queryLong(oldest, 1, storedMax, keysMax) != 0;
     }
 }

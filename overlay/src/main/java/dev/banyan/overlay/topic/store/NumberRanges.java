@@ -17,7 +17,7 @@ record NumberRanges(List<Range> ranges) {
 
     /** Whether this set, as decoded from a peer, has no null or inverted range. */
     boolean isValid() {
-        return StoreMessage.hasOnly(ranges, range -> range.from() <= range.to());
+        return StoreMessage.allValid(ranges, range -> range.from() <= range.to());
     }
 
     boolean contains(long from, long to) {

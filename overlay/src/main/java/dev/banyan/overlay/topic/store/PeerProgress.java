@@ -15,7 +15,7 @@ record PeerProgress(long online, long all) {
     private static final long WAIT_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** Returns the stamp up to which the order is taken as final. */
-    long orderedUpTo(long nowStamp) {
+    long finalOrderStamp(long nowStamp) {
         return Math.max(all, nowStamp - WAIT_MICROS_MAX);
     }
 }

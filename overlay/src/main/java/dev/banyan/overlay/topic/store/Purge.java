@@ -15,7 +15,7 @@ record Purge(String key, long stamp, String author, long millis, String proof) {
 
     /** Whether this purge, as decoded from a peer, has all its fields within their limits. */
     boolean isValid() {
-        return StoreMessage.isKey(key)
+        return StoreMessage.isTopicOrPattern(key)
                 && author != null
                 && author.length() <= AUTHOR_CHARS_MAX
                 && stamp > 0

@@ -35,11 +35,11 @@ final class PurgeCoordinator implements StoreContext.Activity {
     /** The addresses of the stores that have a request outstanding, or have reported their clock. */
     private final Set<String> asked = new HashSet<>();
 
-    private final Map<String, StoreMessage> clocks = new HashMap<>();
-    private final Map<String, StoreMessage> progress = new HashMap<>();
+    private final Map<String, StoreMessage> clockResponses = new HashMap<>();
+    private final Map<String, StoreMessage> purgeResponses = new HashMap<>();
 
     /** A failure for each store whose clock exceeds the purge's stamp. Such a store never counts as purged. */
-    private final Map<String, StoreMessage> ahead = new HashMap<>();
+    private final Map<String, StoreMessage> storesAhead = new HashMap<>();
 
     private @Nullable Purge purge;
 
@@ -56,7 +56,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
     }
 
     /** The stores that can record a purge now, whatever their topics. */
-    static List<KnownStore> reachable(StoreContext context) {
+    static List<KnownStore> reachableStores(StoreContext context) {
         return context.catalog.all().stream()
                 .filter(store -> store.online() && !store.patterns().isEmpty())
                 .toList();
@@ -64,9 +64,11 @@ final class PurgeCoordinator implements StoreContext.Activity {
 
     /** The stores to ask: all reachable stores or, for a restricted topic, only the stores of that topic. */
     private List<KnownStore> participants() {
-        List<KnownStore> stores = reachable(context);
+        List<KnownStore> stores = reachableStores(context);
         return context.host.permissions().stores().restricts(key)
-                ? stores.stream().filter(context.catalog.of(key)::contains).toList()
+                ? stores.stream()
+                        .filter(context.catalog.storesOf(key)::contains)
+                        .toList()
                 : stores;
     }
 
@@ -75,16 +77,16 @@ final class PurgeCoordinator implements StoreContext.Activity {
         List<String> purged = new ArrayList<>();
         Map<String, String> pending = new TreeMap<>();
         boolean matched = false;
-        for (KnownStore store : context.catalog.of(purge.key())) {
+        for (KnownStore store : context.catalog.storesOf(purge.key())) {
             StoreMessage response = responses.get(store.node());
             matched |= !(response instanceof StoreMessage.Purged known
                     && known.unmatched().contains(purge.key()));
             if (response instanceof StoreMessage.Purged done
                     && done.completeUpTo() >= purge.stamp()
-                    && refusal(done, purge.key()) == null) {
+                    && refusalOf(done, purge.key()) == null) {
                 purged.add(store.node());
             } else {
-                pending.put(store.node(), obstacle(store, response, purge.key()));
+                pending.put(store.node(), pendingReason(store, response, purge.key()));
             }
         }
         purged.sort(Comparator.naturalOrder());
@@ -97,12 +99,12 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 pending);
     }
 
-    private static @Nullable String refusal(@Nullable StoreMessage response, String key) {
+    private static @Nullable String refusalOf(@Nullable StoreMessage response, String key) {
         return response instanceof StoreMessage.Purged purged ? purged.refused().get(key) : null;
     }
 
-    private static String obstacle(KnownStore store, @Nullable StoreMessage response, String key) {
-        String refusal = refusal(response, key);
+    private static String pendingReason(KnownStore store, @Nullable StoreMessage response, String key) {
+        String refusal = refusalOf(response, key);
         if (refusal != null) {
             return "it has refused the purge, because " + refusal;
         }
@@ -124,7 +126,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             readClocks();
         }
         if (purge != null) {
-            apply(purge);
+            advancePurge(purge);
         }
     }
 
@@ -133,45 +135,47 @@ final class PurgeCoordinator implements StoreContext.Activity {
         for (KnownStore store : participants()) {
             if (asked.add(store.address())) {
                 context.client.ask(store, new StoreMessage.RaiseClock(0), response -> {
-                    clocks.put(store.node(), response);
+                    clockResponses.put(store.node(), response);
                     tick();
                 });
             }
         }
-        List<KnownStore> stores = context.catalog.of(key);
+        List<KnownStore> stores = context.catalog.storesOf(key);
         // A node that has just joined may mistake an online store for an offline one, or not know it.
         boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
-        if (!late && (!context.hasDiscovered(startedNanos - CLOCK_WAIT.toNanos()) || clocks.size() < asked.size())) {
+        if (!late
+                && (!context.isDiscoveryOver(startedNanos - CLOCK_WAIT.toNanos())
+                        || clockResponses.size() < asked.size())) {
             return;
         }
         OptionalLong stamp = latestClock(node -> true);
         if (stores.isEmpty()) {
-            fail("no node stores it (" + context.settingsOf(key) + ")" + context.unlistedStoresOf(key)
+            fail("no node stores it (" + context.settingNamesFor(key) + ")" + context.unlistedStoresHint(key)
                     + "; 'banyan topic list' lists the stored topics");
         } else if (stamp.isEmpty()) {
-            fail("no store can record the purge, so nothing was deleted (" + describe(stores, clocks) + ")");
+            fail("no store can record the purge, so nothing was deleted (" + describe(stores, clockResponses) + ")");
         } else {
-            purge = PurgeGate.create(context.host, key, limit(stamp.getAsLong()));
+            purge = PurgeGate.create(context.host, key, capStamp(stamp.getAsLong()));
             asked.clear();
         }
     }
 
     private OptionalLong latestClock(Predicate<String> ofNode) {
-        return clocks.entrySet().stream()
+        return clockResponses.entrySet().stream()
                 .filter(entry -> ofNode.test(entry.getKey()) && entry.getValue() instanceof StoreMessage.Clock)
                 .mapToLong(entry -> ((StoreMessage.Clock) entry.getValue()).micros())
                 .max();
     }
 
     /** Caps the purge's stamp, so that an unlisted store that matches a wide pattern cannot move it far past the listed stores' clocks. */
-    private long limit(long stamp) {
-        long limit = latestClock(node -> context.host.listed().lists(key, node)).stream()
+    private long capStamp(long stamp) {
+        long limit = latestClock(node -> context.host.listedStores().lists(key, node)).stream()
                 .map(listed -> listed + TimeUnit.MICROSECONDS.convert(StoreClock.UNSIGNED_LEAD))
                 .findAny()
                 .orElse(stamp);
-        clocks.forEach((node, response) -> {
+        clockResponses.forEach((node, response) -> {
             if (response instanceof StoreMessage.Clock clock && clock.micros() > limit) {
-                ahead.put(
+                storesAhead.put(
                         node,
                         new StoreMessage.Failed(
                                 "its clock is ahead of the listed stores'; purge its topics separately"));
@@ -182,37 +186,37 @@ final class PurgeCoordinator implements StoreContext.Activity {
 
     private String describe(List<KnownStore> stores, Map<String, StoreMessage> responses) {
         return stores.stream()
-                .map(store -> store.node() + ": " + obstacle(store, responses.get(store.node()), key))
+                .map(store -> store.node() + ": " + pendingReason(store, responses.get(store.node()), key))
                 .collect(Collectors.joining("; "));
     }
 
-    private void apply(Purge request) {
+    private void advancePurge(Purge request) {
         List<KnownStore> stores = participants();
-        Map<String, StoreMessage> outcomes = new HashMap<>(progress);
-        outcomes.putAll(ahead);
+        Map<String, StoreMessage> outcomes = new HashMap<>(purgeResponses);
+        outcomes.putAll(storesAhead);
         PurgeResult now = resultOf(context, request, outcomes);
-        List<KnownStore> own = context.catalog.of(key);
+        List<KnownStore> own = context.catalog.storesOf(key);
         List<KnownStore> refusing = own.stream()
-                .filter(store -> refusal(progress.get(store.node()), key) != null)
+                .filter(store -> refusalOf(purgeResponses.get(store.node()), key) != null)
                 .toList();
-        boolean recorded = progress.values().stream()
-                .anyMatch(response -> response instanceof StoreMessage.Purged && refusal(response, key) == null);
+        boolean recorded = purgeResponses.values().stream()
+                .anyMatch(response -> response instanceof StoreMessage.Purged && refusalOf(response, key) == null);
         boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
         boolean late = context.host.hasElapsed(WAIT, startedNanos);
         boolean othersDecided = stores.stream()
-                .filter(store -> !isLocal(store) && clocks.get(store.node()) instanceof StoreMessage.Clock)
-                .allMatch(store -> progress.containsKey(store.node()));
+                .filter(store -> !isLocal(store) && clockResponses.get(store.node()) instanceof StoreMessage.Clock)
+                .allMatch(store -> purgeResponses.containsKey(store.node()));
         if (!refusing.isEmpty() && (late || othersDecided)) {
             boolean partial = own.stream()
-                    .anyMatch(store ->
-                            !refusing.contains(store) && progress.get(store.node()) instanceof StoreMessage.Purged);
-            fail(describe(refusing, progress) + (partial ? "; other stores have accepted it" : ""));
+                    .anyMatch(store -> !refusing.contains(store)
+                            && purgeResponses.get(store.node()) instanceof StoreMessage.Purged);
+            fail(describe(refusing, purgeResponses) + (partial ? "; other stores have accepted it" : ""));
         } else if (recorded && (finished || late)) {
             context.remove(this);
             result.complete(now);
         } else if (late) {
             fail("no store has confirmed the purge, which may still take effect ("
-                    + describe(context.catalog.of(key), progress) + "); repeat it");
+                    + describe(context.catalog.storesOf(key), purgeResponses) + "); repeat it");
         } else {
             // This node's store accepts its own purge, so it goes last: a purge that others refuse must delete nothing.
             boolean localWaits = context.host.signatures().canSign() && !othersDecided;
@@ -229,7 +233,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
     private void ask(KnownStore store, Purge request) {
         context.client.ask(store, new StoreMessage.ApplyPurges(List.of(request)), response -> {
             asked.remove(store.address());
-            progress.put(store.node(), response);
+            purgeResponses.put(store.node(), response);
         });
     }
 

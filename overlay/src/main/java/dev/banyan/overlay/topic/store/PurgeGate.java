@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class PurgeGate {
     private static final String FORMAT = "purge 1";
     private static final String SETTING = "banyan.topic.purge-from";
-    private static final String AHEAD =
+    private static final String STAMP_AHEAD =
             "its time is ahead of the store's clock; synchronize the clocks, and set banyan.topic.stores on the purging node";
 
     private final StoreHost host;
@@ -39,13 +39,13 @@ final class PurgeGate {
             return purge;
         }
         byte[] proof = host.signatures()
-                .sign(Kind.STORE, host.group(), host.node(), content(purge))
+                .sign(Kind.STORE, host.group(), host.node(), signedContent(purge))
                 .encode();
         return new Purge(
                 key, stamp, purge.author(), purge.millis(), Base64.getEncoder().encodeToString(proof));
     }
 
-    private static byte[] content(Purge purge) {
+    private static byte[] signedContent(Purge purge) {
         return new FieldWriter()
                 .text(FORMAT)
                 .text(purge.key())
@@ -79,11 +79,11 @@ final class PurgeGate {
         }
         Optional<String> reason =
                 purgers.permits(purge.key(), purge.author()) && (!needsDefault || isPermittedByDefault(purge))
-                        ? checkSignature(purge).or(() -> checkStamp(purge))
+                        ? signatureRefusal(purge).or(() -> stampRefusal(purge))
                         : Optional.of("node " + purge.author() + " is not listed in " + SETTING
                                 + (needsDefault ? ", whose default is the deployers" : ""));
-        reason.ifPresent(text ->
-                host.signatures().rejected(Kind.STORE, 1, "a purge of " + TopicFilter.display(purge.key()), text));
+        reason.ifPresent(text -> host.signatures()
+                .recordRejections(Kind.STORE, 1, "a purge of " + TopicFilter.display(purge.key()), text));
         return reason;
     }
 
@@ -96,7 +96,7 @@ final class PurgeGate {
     }
 
     /** Verifies the signature as of the purge's time, so a purge outlasts its author's certificate but covers no later messages. */
-    private Optional<String> checkSignature(Purge purge) {
+    private Optional<String> signatureRefusal(Purge purge) {
         byte[] proof;
         try {
             proof = Base64.getDecoder().decode(purge.proof());
@@ -106,27 +106,31 @@ final class PurgeGate {
         return proof.length == 0
                 ? Optional.of("it is not signed, which " + SETTING + " requires")
                 : ResponseSignatures.rejection(
-                        host, purge.author(), content(purge), proof, Math.max(purge.millis(), stampedMillis(purge)));
+                        host,
+                        purge.author(),
+                        signedContent(purge),
+                        proof,
+                        Math.max(purge.millis(), stampedMillis(purge)));
     }
 
     /** Refuses a stamp later than the request. A malicious store may have supplied it, so that the purge deletes later messages. */
-    private Optional<String> checkStamp(Purge purge) {
+    private Optional<String> stampRefusal(Purge purge) {
         boolean isListed = host.permissions().purgers().restricts(purge.key())
                 || host.permissions().stores().restricts(purge.key());
         return isListed && stampedMillis(purge) - host.permissions().clockSkew().toMillis() > purge.millis()
-                ? Optional.of(AHEAD)
+                ? Optional.of(STAMP_AHEAD)
                 : Optional.empty();
     }
 
     /** The stamp as a time on this node's wall clock. */
     private long stampedMillis(Purge purge) {
-        return TimeUnit.MICROSECONDS.toMillis(purge.stamp() - (clock.trusted() - clock.wallMicros()));
+        return TimeUnit.MICROSECONDS.toMillis(purge.stamp() - (clock.trustedTime() - clock.wallMicros()));
     }
 
     /** Raises the clock above the stamp; otherwise the purge would cover future messages. Returns a refusal if the stamp is too far ahead. */
     private Optional<String> raiseClockAbove(Purge purge) {
         boolean isOwn = KnownStore.covers(host.settings().patterns(), purge.key(), false);
         clock.observe(purge.stamp(), isOwn ? host.permissions().clockSkew() : Duration.ZERO);
-        return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(AHEAD);
+        return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(STAMP_AHEAD);
     }
 }

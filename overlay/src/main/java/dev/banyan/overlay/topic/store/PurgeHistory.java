@@ -19,7 +19,7 @@ final class PurgeHistory {
     private PurgeHistory() {}
 
     static void collect(StoreContext context, CompletableFuture<List<PurgeResult>> results) {
-        List<KnownStore> stores = PurgeCoordinator.reachable(context);
+        List<KnownStore> stores = PurgeCoordinator.reachableStores(context);
         context.askAll(stores, new StoreMessage.ListPurges(0, true, 0), pages -> {
             if (pages.stream().noneMatch(StoreMessage.Purges.class::isInstance)
                     && !context.catalog.all().isEmpty()) {
@@ -27,11 +27,11 @@ final class PurgeHistory {
                         new OverlayException("no store can list its purges; 'banyan topic list' shows the stores"));
                 return;
             }
-            List<Purge> purges = latest(IntStream.range(0, stores.size())
+            List<Purge> purges = latestPerKey(IntStream.range(0, stores.size())
                     .boxed()
                     .flatMap(i -> pages.get(i) instanceof StoreMessage.Purges page
                             ? page.purges().stream()
-                                    .filter(purge -> isTrusted(context.host.listed(), stores.get(i), purge))
+                                    .filter(purge -> isTrusted(context.host.listedStores(), stores.get(i), purge))
                             : Stream.empty()));
             List<KnownStore> responsive = IntStream.range(0, stores.size())
                     .filter(i -> pages.get(i) instanceof StoreMessage.Purges)
@@ -53,7 +53,7 @@ final class PurgeHistory {
         return !listed.rules().restricts(purge.key()) || listed.lists(purge.key(), store.node());
     }
 
-    private static List<Purge> latest(Stream<Purge> purges) {
+    private static List<Purge> latestPerKey(Stream<Purge> purges) {
         Set<String> keys = new HashSet<>();
         return purges.sorted(Comparator.comparingLong(Purge::stamp).reversed())
                 .filter(purge -> keys.add(purge.key()))

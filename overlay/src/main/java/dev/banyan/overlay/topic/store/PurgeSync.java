@@ -16,10 +16,10 @@ final class PurgeSync {
     private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
     private static final class Peer {
-        long sequence;
+        long copiedSequence;
         long askedNanos;
         boolean asking;
-        boolean awaited = true;
+        boolean awaitsFirstCopy = true;
     }
 
     private final StoreContext context;
@@ -46,9 +46,9 @@ final class PurgeSync {
         peers.keySet().retainAll(others);
         others.stream().filter(KnownStore::online).forEach(this::askIfDue);
         boolean mayComeOnline = others.size() > peers.size()
-                && !context.hasDiscovered(startedNanos)
-                && !context.host.hasElapsed(StoreContext.ORDER_WAIT, startedNanos);
-        boolean unanswered = peers.values().stream().anyMatch(peer -> peer.awaited)
+                && !context.isDiscoveryOver(startedNanos)
+                && !context.host.hasElapsed(StoreContext.REPLAY_WAIT_MAX, startedNanos);
+        boolean unanswered = peers.values().stream().anyMatch(peer -> peer.awaitsFirstCopy)
                 && !context.host.hasElapsed(HOLD_MAX, awaitedSinceNanos);
         store.holdReads(mayComeOnline || unanswered);
     }
@@ -70,7 +70,8 @@ final class PurgeSync {
         peer.askedNanos = context.host.nanos();
         context.client.ask(
                 other,
-                new StoreMessage.ListPurges(peer.sequence, false, store.clock().next()),
+                new StoreMessage.ListPurges(
+                        peer.copiedSequence, false, store.clock().next()),
                 response -> {
                     if (!(response instanceof StoreMessage.Purges page)) {
                         peer.asking = false;
@@ -82,21 +83,21 @@ final class PurgeSync {
                                 store.applyPurges(database, page.purges());
                                 return page;
                             },
-                            applied -> copied(other, peer, page),
+                            applied -> pageApplied(other, peer, page),
                             cause -> peer.asking = false);
                 });
     }
 
-    private void copied(KnownStore other, Peer peer, StoreMessage.Purges page) {
-        boolean advanced = page.sequence() > peer.sequence;
-        peer.sequence = page.sequence();
+    private void pageApplied(KnownStore other, Peer peer, StoreMessage.Purges page) {
+        boolean advanced = page.sequence() > peer.copiedSequence;
+        peer.copiedSequence = page.sequence();
         if (page.more() && advanced) {
             ask(other, peer);
             return;
         }
         peer.asking = false;
-        if (peer.awaited) {
-            peer.awaited = false;
+        if (peer.awaitsFirstCopy) {
+            peer.awaitsFirstCopy = false;
             tick();
         }
     }

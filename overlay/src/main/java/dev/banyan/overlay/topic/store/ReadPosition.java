@@ -26,7 +26,7 @@ final class ReadPosition {
     private static final int CURSORS_MAX = 1024;
 
     /** A suffix that no node name has. */
-    private static final String UNVERIFIED = "/unverified";
+    private static final String UNVERIFIED_SUFFIX = "/unverified";
 
     /**
      * The progress of listing one store.
@@ -63,7 +63,7 @@ final class ReadPosition {
     long unstoredSinceMicros;
 
     /** Stored messages up to this stamp are unwanted, except those of publishers with a start number; 0 for none. */
-    long floorStamp;
+    long skipUpToStamp;
 
     /** Every message up to this stamp has been listed, and so has a bookmark unless it is processed. */
     long listedStamp;
@@ -99,7 +99,7 @@ final class ReadPosition {
     ReadPosition after(ReplayCursor cursor) {
         ReadPosition position = new ReadPosition(key, cursor.sinceMicros(), starts);
         position.unstoredSinceMicros = sinceMicros;
-        position.floorStamp = cursor.stamp();
+        position.skipUpToStamp = cursor.stamp();
         position.listedStamp = cursor.stamp();
         return position;
     }
@@ -121,7 +121,7 @@ final class ReadPosition {
             bookmark.done = from.done();
             bookmark.known = from.known();
             bookmark.closed = from.closed();
-            bookmark.early = from.early();
+            bookmark.beforeStartTime = from.early();
         }
         saved.finished().forEach(position.finished::addAll);
         position.dirty = false;
@@ -139,7 +139,8 @@ final class ReadPosition {
                         .toList(),
                 List.copyOf(cursors.values()),
                 bookmarks.values().stream()
-                        .map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early))
+                        .map(mark -> new SavedBookmark(
+                                mark.stream, mark.done, mark.known, mark.closed, mark.beforeStartTime))
                         .toList(),
                 finished.blocks(),
                 listedStamp);
@@ -160,7 +161,7 @@ final class ReadPosition {
         if (bookmark == null) {
             bookmark = new Bookmark(stream);
             bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
-            bookmark.early = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
+            bookmark.beforeStartTime = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
         }
         bookmarks.put(stream.publisher(), bookmark);
 
@@ -172,27 +173,27 @@ final class ReadPosition {
         return !bookmarks.containsKey(publisher) && finished.contains(publisher);
     }
 
-    /** Whether a stream is not wanted, because it is finished or {@linkplain #rivalOf conflicts} with a stream that has a bookmark. */
+    /** Whether a stream is not wanted, because it is finished or {@linkplain #conflictingBookmark conflicts} with a stream that has a bookmark. */
     boolean excludes(StreamKey stream) {
         return bookmarks.containsKey(stream.publisher())
-                ? rivalOf(stream) != null
+                ? conflictingBookmark(stream) != null
                 : isFinished(stream.publisher()) || finished.contains(finishedId(stream));
     }
 
     /** Returns the bookmark of another topic with the same publisher. A publisher has one topic, so a member has forged one of the two streams. */
     @Nullable
-    Bookmark rivalOf(StreamKey stream) {
+    Bookmark conflictingBookmark(StreamKey stream) {
         Bookmark bookmark = bookmarks.get(stream.publisher());
         return bookmark == null || bookmark.stream.topic().equals(stream.topic()) ? null : bookmark;
     }
 
-    /** Returns true the first time that a {@linkplain #rivalOf conflicting bookmark} keeps a restricted stream from being delivered. */
-    boolean noteDisplaced(StreamKey stream) {
-        Bookmark rival = rivalOf(stream);
-        if (rival == null || rival.hasDisplaced || !isRestricted.test(stream.topic())) {
+    /** Returns true the first time that a {@linkplain #conflictingBookmark conflicting bookmark} keeps a restricted stream from being delivered. */
+    boolean noteConflict(StreamKey stream) {
+        Bookmark rival = conflictingBookmark(stream);
+        if (rival == null || rival.conflictReported || !isRestricted.test(stream.topic())) {
             return false;
         }
-        rival.hasDisplaced = true;
+        rival.conflictReported = true;
         return true;
     }
 
@@ -203,13 +204,13 @@ final class ReadPosition {
     private PublisherId finishedId(StreamKey stream) {
         PublisherId publisher = stream.publisher();
         return isRestricted.test(key) && !isRestricted.test(stream.topic())
-                ? new PublisherId(publisher.node() + UNVERIFIED, publisher.life(), publisher.number())
+                ? new PublisherId(publisher.node() + UNVERIFIED_SUFFIX, publisher.life(), publisher.number())
                 : publisher;
     }
 
     /** Records a stream that a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
     @Nullable
-    Bookmark listed(StreamSummary summary, long unwanted) {
+    Bookmark recordListed(StreamSummary summary, long unwanted) {
         if (excludes(summary.stream())) {
             return null;
         }
@@ -223,15 +224,15 @@ final class ReadPosition {
         return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
     }
 
-    StoreMessage.ListStreams nextPage(long store, boolean withContent) {
+    StoreMessage.ListStreams nextPageRequest(long store, boolean withContent) {
         return new StoreMessage.ListStreams(
                 List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
     }
 
-    /** Skips the streams that have not changed since {@link #floorStamp}. The revisions of a store are stamps. */
+    /** Skips the streams that have not changed since {@link #skipUpToStamp}. The revisions of a store are stamps. */
     void startListing(KnownStore store) {
-        if (floorStamp > 0) {
-            cursors.putIfAbsent(store.id(), new StoreCursor(store.id(), floorStamp, 0, null));
+        if (skipUpToStamp > 0) {
+            cursors.putIfAbsent(store.id(), new StoreCursor(store.id(), skipUpToStamp, 0, null));
         }
     }
 
@@ -253,13 +254,13 @@ final class ReadPosition {
     }
 
     /** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
-    boolean isContinuous(long store) {
+    boolean hasRecordedThroughout(long store) {
         StoreEpoch confirmed = cursor(store).epoch();
         return confirmed != null && confirmed.equals(epochs.get(store));
     }
 
     /** The number of a store's outages between the last {@link #confirmEpochs} and its latest listing; empty if either epoch is unknown. */
-    OptionalLong outagesOf(long store) {
+    OptionalLong newOutagesOf(long store) {
         StoreEpoch confirmed = cursor(store).epoch();
         StoreEpoch latest = epochs.get(store);
         return confirmed == null || latest == null
@@ -287,19 +288,19 @@ final class ReadPosition {
 
     /** Moves closed, processed streams to the compact {@link FinishedPublishers}, while more than {@code keep} bookmarks remain. */
     void compact(int keep, Predicate<Bookmark> inUse) {
-        forget(keep, bookmark -> bookmark.closed && !inUse.test(bookmark));
+        dropProcessed(keep, bookmark -> bookmark.closed && !inUse.test(bookmark));
     }
 
     /** Above {@link #BOOKMARKS_MAX}, drops the bookmarks of processed streams. Returns whether the rest are within that limit. */
     boolean makeRoom(Predicate<Bookmark> inUse) {
         if (bookmarks.size() > BOOKMARKS_MAX) {
             compact(0, inUse);
-            forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
+            dropProcessed(BOOKMARKS_MAX * 9 / 10, inUse.negate());
         }
         return bookmarks.size() <= BOOKMARKS_MAX;
     }
 
-    private void forget(int keep, Predicate<Bookmark> dispensable) {
+    private void dropProcessed(int keep, Predicate<Bookmark> dispensable) {
         for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size() > keep && oldest.hasNext(); ) {
             Bookmark bookmark = oldest.next();
             if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {

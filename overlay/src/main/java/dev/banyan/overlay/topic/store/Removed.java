@@ -18,7 +18,7 @@ record Removed(long purged, long surplus) {
 
     /** Returns null if no message is removed, which keeps responses small. */
     @Nullable
-    Removed ifAny() {
+    Removed nullIfNone() {
         return upTo() == 0 ? null : this;
     }
 }

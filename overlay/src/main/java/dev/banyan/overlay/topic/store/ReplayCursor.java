@@ -15,11 +15,11 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
 
     private static final int RADIX = Character.MAX_RADIX;
 
-    static int digest(List<KnownStore> stores) {
+    static int digestOf(List<KnownStore> stores) {
         return stores.stream().mapToInt(store -> Long.hashCode(store.id())).sum();
     }
 
-    /** Reads the result of {@link #text}; empty for any other text. */
+    /** Reads the result of {@link #encode}; empty for any other text. */
     static Optional<ReplayCursor> parse(String text) {
         String[] fields = text.split("_", -1);
         try {
@@ -39,11 +39,11 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
      * Returns this cursor or, if it is later than {@code now}, a cursor at the beginning: a future cursor comes from different
      * stores, and says nothing about the current ones.
      */
-    ReplayCursor atMost(ReplayCursor now) {
+    ReplayCursor resetIfAfter(ReplayCursor now) {
         return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
     }
 
-    String text() {
+    String encode() {
         return Long.toString(stamp, RADIX) + "_" + Integer.toString(stores, RADIX)
                 + (sinceMicros == StoreMessage.ANY_TIME ? "" : "_" + Long.toString(sinceMicros, RADIX));
     }
@@ -53,12 +53,12 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
     }
 
     /** Asks the stores for the cursor that follows all stored messages. {@code found} receives empty if no store responds. */
-    static void now(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
+    static void fetchCurrent(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
         List<KnownStore> stores = context.responsiveStores(key);
         context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {
             long latest =
                     clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);
-            int digest = digest(context.awaitedStores(key));
+            int digest = digestOf(context.awaitedStores(key));
             // A store whose clock is behind would otherwise stamp new messages as earlier ones.
             context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
                 long stamp = latest;
@@ -66,7 +66,9 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
                     // A listed store may refuse to raise its clock that far; see StoreClock.of.
                     long reached = Math.max(microsOf(clocks.get(i)), microsOf(raised.get(i)));
                     if (reached > 0
-                            && context.host.listed().lists(key, stores.get(i).node())) {
+                            && context.host
+                                    .listedStores()
+                                    .lists(key, stores.get(i).node())) {
                         stamp = Math.min(stamp, reached);
                     }
                 }

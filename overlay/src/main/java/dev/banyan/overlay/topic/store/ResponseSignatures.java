@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signs the responses of this node's store on request, and verifies those of other stores. A signature covers the caller's nonce and request, the response, what the
- * store has announced, and its {@linkplain StoreClock#trusted trusted time}.
+ * store has announced, and its {@linkplain StoreClock#trustedTime trusted time}.
  */
 final class ResponseSignatures {
     private static final String FORMAT = "response 1";
@@ -44,7 +44,7 @@ final class ResponseSignatures {
     static Challenge challenge(StoreMessage request) {
         byte[] nonce = new byte[NONCE_BYTES];
         Nonces.RANDOM.nextBytes(nonce);
-        return new Challenge(nonce, StoreCalls.Envelope.nest(request));
+        return new Challenge(nonce, StoreCalls.Envelope.encodeNested(request));
     }
 
     /** Signs a response if the request asks for that. */
@@ -55,11 +55,11 @@ final class ResponseSignatures {
             return response;
         }
         SignedResponse unsigned = new SignedResponse(
-                StoreCalls.Envelope.nest(response),
-                self.get().map(ResponseSignatures::describe).orElse(""),
-                clock == null ? 0 : clock.trusted(),
+                StoreCalls.Envelope.encodeNested(response),
+                self.get().map(ResponseSignatures::announcementOf).orElse(""),
+                clock == null ? 0 : clock.trustedTime(),
                 new byte[0]);
-        Proof proof = host.signatures().sign(Kind.STORE, host.group(), host.node(), content(challenge, unsigned));
+        Proof proof = host.signatures().sign(Kind.STORE, host.group(), host.node(), signedContent(challenge, unsigned));
         return new SignedResponse(unsigned.response(), unsigned.store(), unsigned.clock(), proof.encode());
     }
 
@@ -67,10 +67,10 @@ final class ResponseSignatures {
     Optional<String> rejection(KnownStore store, Challenge challenge, @Nullable StoreMessage response) {
         Optional<String> reason = Optional.of("it is not signed, which " + ListedStores.SETTING + " requires");
         if (response instanceof SignedResponse signed && signed.isValid()) {
-            reason = rejection(host, store.node(), content(challenge, signed), signed.proof(), host.millis());
+            reason = rejection(host, store.node(), signedContent(challenge, signed), signed.proof(), host.millis());
         }
         reason.ifPresent(
-                text -> host.signatures().rejected(Kind.STORE, 1, "a response of store " + store.node(), text));
+                text -> host.signatures().recordRejections(Kind.STORE, 1, "a response of store " + store.node(), text));
         return reason;
     }
 
@@ -94,26 +94,26 @@ final class ResponseSignatures {
 
     /** Unwraps a response that has no {@link #rejection}, and advances this store's clock to the signed time. */
     @Nullable
-    StoreMessage open(KnownStore store, SignedResponse signed) {
+    StoreMessage unwrap(KnownStore store, SignedResponse signed) {
         if (clock != null) {
             // One clock orders all topics, so a store that is listed for only some topics has limited influence.
-            if (host.settings().keys().stream()
+            if (host.settings().patternKeys().stream()
                     .allMatch(key -> host.permissions().stores().permits(key, store.node()))) {
-                clock.trust(signed.clock());
+                clock.observeTrusted(signed.clock());
             } else {
                 clock.observe(signed.clock(), host.permissions().clockSkew());
             }
         }
-        return signed.store().equals(describe(store))
-                ? StoreCalls.Envelope.unnest(signed.response())
+        return signed.store().equals(announcementOf(store))
+                ? StoreCalls.Envelope.decodeNested(signed.response())
                 : new StoreMessage.Failed("it differs from its announcement");
     }
 
-    private static String describe(KnownStore store) {
+    private static String announcementOf(KnownStore store) {
         return store.id() + " " + String.join(" ", store.patterns());
     }
 
-    private static byte[] content(Challenge challenge, SignedResponse response) {
+    private static byte[] signedContent(Challenge challenge, SignedResponse response) {
         return new FieldWriter()
                 .text(FORMAT)
                 .bytes(challenge.nonce())

@@ -28,14 +28,14 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
     private static final String AGE = "max-age";
     private static final String BYTES = "max-bytes";
     private static final String MESSAGES = "max-messages";
-    private static final Pattern FORM = Pattern.compile("(.+?)((?:\\s+[^\\s=]+=[^\\s=]+)+)");
+    private static final Pattern SYNTAX = Pattern.compile("(.+?)((?:\\s+[^\\s=]+=[^\\s=]+)+)");
 
     /**
      * @param defaultAge applies if the rule has no age
      * @throws IllegalArgumentException if it is invalid; the message says why
      */
     static RetentionRule parse(String text, Duration defaultAge, long bytesMin) {
-        Matcher form = FORM.matcher(text.strip());
+        Matcher form = SYNTAX.matcher(text.strip());
         if (!form.matches() || form.group(1).contains("=")) {
             throw new IllegalArgumentException(
                     "write a pattern and its limits, such as \"config.> max-messages=1 max-age=unlimited\"");
@@ -62,7 +62,7 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
         }
     }
 
-    boolean countsMessages() {
+    boolean limitsMessages() {
         return maxMessages != UNLIMITED;
     }
 }

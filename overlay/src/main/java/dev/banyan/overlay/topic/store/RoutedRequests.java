@@ -21,7 +21,7 @@ final class RoutedRequests {
     static final int SENDING_BYTES_MAX = 16 << 20;
 
     /** A response above this size holds one large message. Such responses have a separate budget, so that their slow readers delay no other callers. */
-    private static final int LARGE_BYTES = 1 << 20;
+    private static final int LARGE_RESPONSE_BYTES = 1 << 20;
 
     /** Keeps one slow caller from taking the whole budget. */
     private static final int RESPONSES_PER_CALLER = 2;
@@ -30,10 +30,10 @@ final class RoutedRequests {
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
     /** While no read completes for this long, callers are left to time out and to turn to another store. */
-    private static final Duration STALLED = Duration.ofSeconds(2);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
     /** A caller that has not repeated its request for this long has given up. */
-    private static final Duration ABANDONED = Duration.ofSeconds(10);
+    private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
     private static final class Request {
         final long call;
@@ -65,7 +65,7 @@ final class RoutedRequests {
     private long waitingBytes;
     private long sendingBytes;
     private long sendingLargeBytes;
-    private long readNanos;
+    private long readProgressNanos;
 
     /** @param store serves a request, and responds later on the loop */
     RoutedRequests(StoreHost host, SegmentSender sender, BiConsumer<StoreMessage, Consumer<StoreMessage>> store) {
@@ -80,11 +80,12 @@ final class RoutedRequests {
         if (known != null) {
             known.from = from;
             known.receivedNanos = host.nanos();
-            if (waiting.containsKey(call) && (readingCount == 0 || !host.hasElapsed(STALLED, readNanos))) {
-                sender.signal(from, Segment.PENDING, call);
+            if (waiting.containsKey(call)
+                    && (readingCount == 0 || !host.hasElapsed(STALL_TIMEOUT, readProgressNanos))) {
+                sender.sendControl(from, Segment.PENDING, call);
             }
         } else if (answered != null && answered.from.equals(from)) {
-            sender.signal(from, Segment.PENDING, call);
+            sender.sendControl(from, Segment.PENDING, call);
         } else {
             // If a response is already being sent, the request came by another path, so the old path has broken.
             sender.cancel(call);
@@ -117,7 +118,7 @@ final class RoutedRequests {
         for (Request next = nextRead(); next != null; next = nextRead()) {
             dequeue(next);
             if (readingCount++ == 0) {
-                readNanos = host.nanos();
+                readProgressNanos = host.nanos();
             }
             run(next);
         }
@@ -140,7 +141,7 @@ final class RoutedRequests {
             running.remove(request.call);
             if (StoreCalls.isRead(request.message)) {
                 readingCount--;
-                readNanos = host.nanos();
+                readProgressNanos = host.nanos();
             }
             respond(request, response);
             startReads();
@@ -149,22 +150,22 @@ final class RoutedRequests {
 
     private void respond(Request request, StoreMessage response) {
         byte[] bytes = new StoreCalls.Envelope(request.call, "", response).encode();
-        request.large = bytes.length > LARGE_BYTES;
+        request.large = bytes.length > LARGE_RESPONSE_BYTES;
         if (request.large && sendingLargeBytes >= SENDING_BYTES_MAX && StoreCalls.isRead(request.message)) {
             enqueue(request);
             return;
         }
         int length = bytes.length;
         sending.put(request.call, request);
-        count(request, length);
+        addSendingBytes(request, length);
         sender.send(request.from, Segment.RESPONSE, request.call, bytes, () -> {
             sending.remove(request.call);
-            count(request, -length);
+            addSendingBytes(request, -length);
             startReads();
         });
     }
 
-    private void count(Request request, int bytes) {
+    private void addSendingBytes(Request request, int bytes) {
         if (request.large) {
             sendingLargeBytes += bytes;
         } else {
@@ -174,7 +175,7 @@ final class RoutedRequests {
 
     void tick() {
         waiting.values().stream()
-                .filter(request -> host.hasElapsed(ABANDONED, request.receivedNanos))
+                .filter(request -> host.hasElapsed(ABANDON_TIMEOUT, request.receivedNanos))
                 .toList()
                 .forEach(this::dequeue);
     }

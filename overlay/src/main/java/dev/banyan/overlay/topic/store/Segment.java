@@ -18,7 +18,7 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     static final int RESPONSE = 2;
 
     /** Acknowledges a burst of segments, so that the {@link SegmentSender} sends the next burst. */
-    static final int NEXT = 3;
+    static final int BURST_ACK = 3;
 
     /** Asks the sender to stop, because a segment was lost or the call has ended. */
     static final int CANCEL = 4;
@@ -29,7 +29,7 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     /** Added to the kind of the last part. */
     static final int LAST = 0x10;
 
-    /** Added to the kind of a part after which the sender waits for {@link #NEXT}. */
+    /** Added to the kind of a part after which the sender waits for {@link #BURST_ACK}. */
     static final int ENDS_BURST = 0x20;
 
     /** Returns null if the payload is too short. */
@@ -47,11 +47,11 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
                 .array();
     }
 
-    boolean is(int wanted) {
+    boolean isKind(int wanted) {
         return (kind & ~(LAST | ENDS_BURST)) == wanted;
     }
 
-    boolean has(int flag) {
+    boolean hasFlag(int flag) {
         return (kind & flag) != 0;
     }
 }

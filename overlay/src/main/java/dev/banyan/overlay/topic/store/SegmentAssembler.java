@@ -44,15 +44,15 @@ final class SegmentAssembler {
         ByteArrayOutputStream bytes =
                 begun == null || segment.offset() == 0 ? new ByteArrayOutputStream(0) : begun.bytes();
         boolean follows = bytes.size() == segment.offset();
-        if (segment.has(Segment.ENDS_BURST)) {
-            sender.signal(from, follows ? Segment.NEXT : Segment.CANCEL, segment.call());
+        if (segment.hasFlag(Segment.ENDS_BURST)) {
+            sender.sendControl(from, follows ? Segment.BURST_ACK : Segment.CANCEL, segment.call());
         }
         if (!follows) {
             return null;
         }
         ByteBuffer data = segment.data();
         bytes.write(data.array(), data.arrayOffset(), data.remaining());
-        if (segment.has(Segment.LAST)) {
+        if (segment.hasFlag(Segment.LAST)) {
             return bytes.toByteArray();
         }
         Partial partial = new Partial(bytes, host.nanos());
@@ -75,8 +75,8 @@ final class SegmentAssembler {
     /** Drops the incomplete messages that have timed out, and returns whether any remain. */
     boolean tick() {
         partials.entrySet().stream()
-                .takeWhile(entry ->
-                        host.hasElapsed(SegmentSender.LOST, entry.getValue().activeNanos()))
+                .takeWhile(entry -> host.hasElapsed(
+                        SegmentSender.BURST_TIMEOUT, entry.getValue().activeNanos()))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(this::remove);

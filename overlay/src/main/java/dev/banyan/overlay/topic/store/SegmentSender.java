@@ -21,16 +21,16 @@ final class SegmentSender {
     private static final int BURST_BYTES_MAX = 1 << 20;
 
     /** The limit on bytes in flight. It is divided among the destinations, but each gets at least one segment. */
-    static final int IN_FLIGHT_BYTES = 4 << 20;
+    static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
 
     /** If a burst arrives within this time, the next burst is twice as large. */
-    private static final Duration FAST = Duration.ofMillis(500);
+    private static final Duration FAST_BURST = Duration.ofMillis(500);
 
     /** If a burst takes longer than this, the next burst is half as large. */
-    private static final Duration SLOW = Duration.ofSeconds(1);
+    private static final Duration SLOW_BURST = Duration.ofSeconds(1);
 
     /** The timeout of a burst. All messages for its destination are then dropped. */
-    static final Duration LOST = Duration.ofSeconds(15);
+    static final Duration BURST_TIMEOUT = Duration.ofSeconds(15);
 
     private static final int BURST_LIMITS_MAX = 1024;
 
@@ -42,7 +42,7 @@ final class SegmentSender {
         final Runnable done;
         int sentBytes;
         int burstBytes;
-        long burstNanos;
+        long burstSentNanos;
 
         Message(Destination to, int kind, long call, byte[] bytes, Runnable done) {
             this.to = to;
@@ -90,7 +90,7 @@ final class SegmentSender {
         }
     }
 
-    void signal(Destination to, int kind, long call) {
+    void sendControl(Destination to, int kind, long call) {
         packets.send(to, new Segment(kind, call, 0, ByteBuffer.allocate(0)).encode(), false);
     }
 
@@ -105,10 +105,10 @@ final class SegmentSender {
     }
 
     private void sendBurst(Message message) {
-        int limit = Math.min(burstLimit(message.to), IN_FLIGHT_BYTES / queues.size());
+        int limit = Math.min(burstLimit(message.to), IN_FLIGHT_BYTES_MAX / queues.size());
         message.burstBytes =
                 Math.min(message.bytes.length - message.sentBytes, Math.max(1, limit / segmentBytes) * segmentBytes);
-        message.burstNanos = host.nanos();
+        message.burstSentNanos = host.nanos();
         int end = message.sentBytes + message.burstBytes;
         while (message.sentBytes < end) {
             int offset = message.sentBytes;
@@ -128,15 +128,15 @@ final class SegmentSender {
         return burstLimits.getOrDefault(to, FIRST_BURST_BYTES);
     }
 
-    void next(long call) {
+    void burstAcknowledged(long call) {
         Message message = byCall.get(call);
         if (message == null || message.sentBytes == 0) {
             return;
         }
-        if (host.hasElapsed(SLOW, message.burstNanos)) {
-            limitBursts(message.to, message.burstBytes / 2);
-        } else if (!host.hasElapsed(FAST, message.burstNanos)) {
-            limitBursts(message.to, Math.max(burstLimit(message.to), 2 * message.burstBytes));
+        if (host.hasElapsed(SLOW_BURST, message.burstSentNanos)) {
+            setBurstLimit(message.to, message.burstBytes / 2);
+        } else if (!host.hasElapsed(FAST_BURST, message.burstSentNanos)) {
+            setBurstLimit(message.to, Math.max(burstLimit(message.to), 2 * message.burstBytes));
         }
         if (message.sentBytes < message.bytes.length) {
             sendBurst(message);
@@ -145,7 +145,7 @@ final class SegmentSender {
         }
     }
 
-    private void limitBursts(Destination to, int bytes) {
+    private void setBurstLimit(Destination to, int bytes) {
         burstLimits.put(to, Math.min(BURST_BYTES_MAX, bytes));
         if (burstLimits.size() > BURST_LIMITS_MAX) {
             burstLimits.remove(burstLimits.keySet().iterator().next());
@@ -169,13 +169,13 @@ final class SegmentSender {
 
     void tick() {
         List<Message> lost = queues.values().stream()
-                .filter(queue -> host.hasElapsed(LOST, queue.element().burstNanos))
+                .filter(queue -> host.hasElapsed(BURST_TIMEOUT, queue.element().burstSentNanos))
                 .flatMap(ArrayDeque::stream)
                 .toList();
         for (Message message : lost) {
             byCall.remove(message.call);
             queues.remove(message.to);
-            limitBursts(message.to, segmentBytes);
+            setBurstLimit(message.to, segmentBytes);
         }
         lost.forEach(message -> message.done.run());
     }

@@ -44,9 +44,9 @@ final class Sqlite implements AutoCloseable {
 
     private static final int PAGE_BYTES = 16 << 10;
     private static final int BACKUP_STEP_PAGES = 256;
-    private static final String LIBRARY_DIRECTORY = "org.sqlite.tmpdir";
+    private static final String TMPDIR_PROPERTY = "org.sqlite.tmpdir";
 
-    private static boolean loaded;
+    private static boolean libraryLoaded;
 
     private final SQLiteConnection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -60,11 +60,11 @@ final class Sqlite implements AutoCloseable {
         this(connect(file));
         try {
             // Exclusive locking needs no shared-memory file, which a full disk would refuse.
-            script("PRAGMA locking_mode = EXCLUSIVE");
-            if (number("PRAGMA page_count") == 0) {
-                script("PRAGMA page_size = " + PAGE_BYTES + "; PRAGMA auto_vacuum = INCREMENTAL");
+            executeScript("PRAGMA locking_mode = EXCLUSIVE");
+            if (queryLong("PRAGMA page_count") == 0) {
+                executeScript("PRAGMA page_size = " + PAGE_BYTES + "; PRAGMA auto_vacuum = INCREMENTAL");
             }
-            script(
+            executeScript(
                     "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 33554432; PRAGMA cache_size = -8192; PRAGMA temp_store = MEMORY; PRAGMA secure_delete = ON");
         } catch (SQLException e) {
             connection.close();
@@ -72,11 +72,12 @@ final class Sqlite implements AutoCloseable {
         }
     }
 
-    static Sqlite damaged(Path file) throws SQLException {
+    static Sqlite openDamaged(Path file) throws SQLException {
         Sqlite sql = new Sqlite(connect(file));
         try {
             // With a writable schema, SQLite accepts a file that is shorter than its header says.
-            sql.script("PRAGMA locking_mode = EXCLUSIVE; PRAGMA writable_schema = ON; PRAGMA cell_size_check = ON");
+            sql.executeScript(
+                    "PRAGMA locking_mode = EXCLUSIVE; PRAGMA writable_schema = ON; PRAGMA cell_size_check = ON");
             return sql;
         } catch (SQLException e) {
             sql.close();
@@ -92,7 +93,7 @@ final class Sqlite implements AutoCloseable {
         return JDBC.createConnection("jdbc:sqlite:" + file.toUri(), options);
     }
 
-    static Path logOf(Path file) {
+    static Path walOf(Path file) {
         return Path.of(file + "-wal");
     }
 
@@ -110,17 +111,17 @@ final class Sqlite implements AutoCloseable {
     }
 
     private static synchronized void loadLibrary() throws SQLException {
-        if (loaded) {
+        if (libraryLoaded) {
             return;
         }
         try {
-            NativeLibraries.load(LIBRARY_DIRECTORY, () -> loaded = SQLiteJDBCLoader.initialize());
+            NativeLibraries.load(TMPDIR_PROPERTY, () -> libraryLoaded = SQLiteJDBCLoader.initialize());
         } catch (IOException e) {
             throw new SQLException("cannot load SQLite: " + e.getMessage(), e);
         }
     }
 
-    void script(String statements) throws SQLException {
+    void executeScript(String statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate(statements);
         }
@@ -128,12 +129,12 @@ final class Sqlite implements AutoCloseable {
 
     void transaction(Work work) throws SQLException {
         try {
-            script("BEGIN");
+            executeScript("BEGIN");
             work.run();
-            script("COMMIT");
+            executeScript("COMMIT");
         } catch (SQLException | RuntimeException e) {
             try {
-                script("ROLLBACK");
+                executeScript("ROLLBACK");
             } catch (SQLException alreadyRolledBack) {
                 e.addSuppressed(alreadyRolledBack);
             }
@@ -142,14 +143,14 @@ final class Sqlite implements AutoCloseable {
     }
 
     void update(String sql, Object... arguments) throws SQLException {
-        PreparedStatement statement = take(sql, arguments);
+        PreparedStatement statement = takeStatement(sql, arguments);
         statement.executeUpdate();
         statement.clearParameters();
         prepared.put(sql, statement);
     }
 
     <T> List<T> query(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
-        PreparedStatement statement = take(sql, arguments);
+        PreparedStatement statement = takeStatement(sql, arguments);
         List<T> result = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {
@@ -160,39 +161,39 @@ final class Sqlite implements AutoCloseable {
         return result;
     }
 
-    <T> Optional<T> first(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
+    <T> Optional<T> queryFirst(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
         return query(sql, reader, arguments).stream().findFirst();
     }
 
     /** Returns the first value of the result; 0 if there is none. */
-    long number(String sql, Object... arguments) throws SQLException {
+    long queryLong(String sql, Object... arguments) throws SQLException {
         List<Long> values = query(sql, row -> row.getLong(1), arguments);
         return values.isEmpty() ? 0 : values.get(0);
     }
 
     /** The size that the file has after a checkpoint. */
     long sizeBytes() throws SQLException {
-        return PAGE_BYTES * number("PRAGMA page_count");
+        return PAGE_BYTES * queryLong("PRAGMA page_count");
     }
 
     /** The size of the free pages in the file. */
     long reusableBytes() throws SQLException {
-        return PAGE_BYTES * number("PRAGMA freelist_count");
+        return PAGE_BYTES * queryLong("PRAGMA freelist_count");
     }
 
     /** Gives up free pages, which the next checkpoint returns to the file system. */
     void shrink(long bytes) throws SQLException {
-        script("PRAGMA incremental_vacuum(" + Math.max(1, bytes / PAGE_BYTES) + ")");
+        executeScript("PRAGMA incremental_vacuum(" + Math.max(1, bytes / PAGE_BYTES) + ")");
     }
 
     /** Moves the write-ahead log into the file. The log keeps its space, and the next transaction reuses it. */
     void checkpoint() throws SQLException {
-        script("PRAGMA wal_checkpoint");
+        executeScript("PRAGMA wal_checkpoint");
     }
 
     /** As {@link #checkpoint}, but returns the space of the log to the file system. */
-    void truncateLog() throws SQLException {
-        script("PRAGMA wal_checkpoint(TRUNCATE)");
+    void truncateWal() throws SQLException {
+        executeScript("PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
     /** The number of frames in the write-ahead log, up to the last commit. */
@@ -222,7 +223,7 @@ final class Sqlite implements AutoCloseable {
     }
 
     /** Takes a statement out of the cache and binds it. The caller puts it back only on success: the driver finalizes a failed one. */
-    private PreparedStatement take(String sql, Object... arguments) throws SQLException {
+    private PreparedStatement takeStatement(String sql, Object... arguments) throws SQLException {
         PreparedStatement cached = prepared.remove(sql);
         PreparedStatement statement = cached == null ? connection.prepareStatement(sql) : cached;
         for (int i = 0; i < arguments.length; i++) {

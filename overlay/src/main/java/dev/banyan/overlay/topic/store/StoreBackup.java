@@ -42,8 +42,8 @@ final class StoreBackup {
             return CompletableFuture.failedFuture(
                     new OverlayException("another backup of this store is running; wait until it has ended"));
         }
-        return CompletableFuture.supplyAsync(() -> copy(target), disk::executeAlone)
-                .thenApplyAsync(partial -> finish(partial, target), host.threads())
+        return CompletableFuture.supplyAsync(() -> copy(target), disk::executeExclusive)
+                .thenApplyAsync(partial -> verifyAndRename(partial, target), host.threads())
                 .whenComplete((done, failure) -> running.set(false));
     }
 
@@ -51,7 +51,7 @@ final class StoreBackup {
         Path partial = Path.of(target + ".partial");
         try {
             Sqlite source = file.connection();
-            check(target, source.sizeBytes());
+            checkTarget(target, source.sizeBytes());
             checkAbsent(partial);
             AtomicFile.at(partial).withPermissions("rw-------").write(new byte[0]);
             try (FileChannel copy = FileChannel.open(partial, StandardOpenOption.WRITE)) {
@@ -70,13 +70,13 @@ final class StoreBackup {
         }
     }
 
-    private void check(Path target, long bytes) throws IOException {
+    private void checkTarget(Path target, long bytes) throws IOException {
         checkAbsent(target);
         Path directory = Objects.requireNonNull(target.getParent());
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw new IOException(directory + " is not a directory that the node can write to");
         }
-        long spareBytes = volume.room(directory).spareBytes();
+        long spareBytes = volume.spaceOf(directory).spareBytes();
         if (spareBytes < bytes) {
             throw new IOException("it needs " + bytes + " bytes, but the disk has " + Math.max(0, spareBytes)
                     + " beyond banyan.storage.reserve; name a file on another disk");
@@ -89,7 +89,7 @@ final class StoreBackup {
         }
     }
 
-    private DurableBackup finish(Path partial, Path target) {
+    private DurableBackup verifyAndRename(Path partial, Path target) {
         try {
             long messages;
             try (Sqlite copy = new Sqlite(partial)) {
@@ -100,8 +100,8 @@ final class StoreBackup {
                             + "); check this node's disks, and back up another store");
                 }
                 new StoreCounters(copy).set("id", NO_ID);
-                messages = copy.number("SELECT sum(messages) FROM streams");
-                copy.truncateLog();
+                messages = copy.queryLong("SELECT sum(messages) FROM streams");
+                copy.truncateWal();
             }
             checkAbsent(target);
             AtomicFile.at(target).moveFrom(partial);
@@ -114,7 +114,7 @@ final class StoreBackup {
 
     private static void discard(Path partial) {
         try {
-            Files.deleteIfExists(Sqlite.logOf(partial));
+            Files.deleteIfExists(Sqlite.walOf(partial));
             Files.deleteIfExists(partial);
         } catch (IOException e) {
             LOG.warn("cannot delete the incomplete backup {}: {}", partial, e.toString());

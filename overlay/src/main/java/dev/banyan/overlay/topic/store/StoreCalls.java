@@ -34,7 +34,7 @@ final class StoreCalls implements StoreClient {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Packets are lost when the tree changes, so a request is repeated after this silence. */
-    private static final Duration REPEAT = Duration.ofMillis(600);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(600);
 
     /** The maximum number of outstanding {@linkplain #isRead reads} per store. */
     private static final int READS_MAX = 8;
@@ -55,12 +55,12 @@ final class StoreCalls implements StoreClient {
         }
 
         /** Encodes a message for a signature, which must cover the bytes as they were sent. */
-        static byte[] nest(StoreMessage message) {
+        static byte[] encodeNested(StoreMessage message) {
             return new Envelope(0, "", message).encode();
         }
 
         /** Returns null if the bytes are malformed. */
-        static @Nullable StoreMessage unnest(byte[] nested) {
+        static @Nullable StoreMessage decodeNested(byte[] nested) {
             Envelope envelope = decode(nested);
             return envelope == null ? null : envelope.message();
         }
@@ -90,10 +90,10 @@ final class StoreCalls implements StoreClient {
         }
 
         byte[] encode() {
-            return new Envelope(id, to(), challenge == null ? request : challenge).encode();
+            return new Envelope(id, storeAddress(), challenge == null ? request : challenge).encode();
         }
 
-        String to() {
+        String storeAddress() {
             return store.address();
         }
     }
@@ -104,35 +104,35 @@ final class StoreCalls implements StoreClient {
     private final ResponseSignatures signatures;
     private final String address;
     private final SegmentSender sender;
-    private final SegmentAssembler requestParts;
-    private final SegmentAssembler responseParts;
-    private final @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local;
+    private final SegmentAssembler requestAssembler;
+    private final SegmentAssembler responseAssembler;
+    private final @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> localStore;
     private final @Nullable RoutedRequests requests;
     private final Queue<Call> queued = new ArrayDeque<>();
     private final Map<Long, Call> sent = new LinkedHashMap<>();
-    private final Map<String, Integer> reads = new HashMap<>();
+    private final Map<String, Integer> readsByStore = new HashMap<>();
 
     /** Starts randomly, because a store distinguishes the calls of all nodes only by their IDs. */
     private long lastId = ThreadLocalRandom.current().nextLong();
 
-    /** @param local serves a request from this node's store, and responds later on the loop */
+    /** @param localStore serves a request from this node's store, and responds later on the loop */
     StoreCalls(
             StoreHost host,
             StoreCatalog catalog,
             PacketSender packets,
             String address,
-            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local,
+            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> localStore,
             ResponseSignatures signatures) {
-        this.listed = host.listed();
+        this.listed = host.listedStores();
         this.signatures = signatures;
         this.host = host;
         this.catalog = catalog;
         this.address = address;
-        this.local = local;
+        this.localStore = localStore;
         this.sender = new SegmentSender(host, packets);
-        this.requestParts = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
-        this.responseParts = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
-        this.requests = local == null ? null : new RoutedRequests(host, sender, this::serve);
+        this.requestAssembler = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
+        this.responseAssembler = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
+        this.requests = localStore == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
     /** Whether a request can have a large response. Such requests are queued, so a store must not delay such a request to wait for an event. */
@@ -146,19 +146,19 @@ final class StoreCalls implements StoreClient {
     /** Returns the request within a challenge. Returns other requests and malformed challenges unchanged. */
     private static StoreMessage unwrap(StoreMessage request) {
         return request instanceof StoreMessage.Challenge challenge && challenge.isValid()
-                ? Objects.requireNonNullElse(Envelope.unnest(challenge.request()), request)
+                ? Objects.requireNonNullElse(Envelope.decodeNested(challenge.request()), request)
                 : request;
     }
 
     private void serve(StoreMessage request, Consumer<StoreMessage> caller) {
-        Objects.requireNonNull(local)
+        Objects.requireNonNull(localStore)
                 .accept(unwrap(request), response -> caller.accept(signatures.sign(request, response)));
     }
 
     @Override
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
         Call call = new Call(++lastId, store, request, response);
-        if (!call.to().equals(address) && listed.mustSign(store.node(), request)) {
+        if (!call.storeAddress().equals(address) && listed.mustSign(store.node(), request)) {
             call.challenge = ResponseSignatures.challenge(request);
         }
         send(call);
@@ -171,33 +171,33 @@ final class StoreCalls implements StoreClient {
     }
 
     private void send(Call call) {
-        if (isRead(call.request) && reads.getOrDefault(call.to(), 0) >= READS_MAX) {
+        if (isRead(call.request) && readsByStore.getOrDefault(call.storeAddress(), 0) >= READS_MAX) {
             queued.add(call);
             return;
         }
         sent.put(call.id, call);
         resetTimers(call);
         if (isRead(call.request)) {
-            reads.merge(call.to(), 1, Integer::sum);
+            readsByStore.merge(call.storeAddress(), 1, Integer::sum);
         }
-        if (local != null && call.to().equals(address)) {
-            local.accept(call.request, response -> complete(call, response));
-        } else if (!catalog.isOnline(call.to()) || call.to().equals(address)) {
+        if (localStore != null && call.storeAddress().equals(address)) {
+            localStore.accept(call.request, response -> complete(call, response));
+        } else if (!catalog.isOnline(call.storeAddress()) || call.storeAddress().equals(address)) {
             host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
         } else {
-            route(call);
+            transmit(call);
         }
     }
 
-    private void route(Call call) {
-        call.repeatNanos = host.nanos() + REPEAT.toNanos();
+    private void transmit(Call call) {
+        call.repeatNanos = host.nanos() + RETRY_INTERVAL.toNanos();
         byte[] request = call.encode();
         sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
     }
 
     private void resetTimers(Call call) {
         call.activeNanos = host.nanos();
-        call.repeatNanos = call.activeNanos + REPEAT.toNanos();
+        call.repeatNanos = call.activeNanos + RETRY_INTERVAL.toNanos();
     }
 
     private boolean withdraw(Call call) {
@@ -206,7 +206,7 @@ final class StoreCalls implements StoreClient {
         }
         sender.cancel(call.id);
         if (isRead(call.request)) {
-            reads.computeIfPresent(call.to(), (to, count) -> count == 1 ? null : count - 1);
+            readsByStore.computeIfPresent(call.storeAddress(), (to, count) -> count == 1 ? null : count - 1);
         }
         return true;
     }
@@ -216,7 +216,7 @@ final class StoreCalls implements StoreClient {
             if (isRead(call.request)) {
                 sendQueued();
             }
-            call.response.accept(listed.confine(call.store.node(), call.request, response));
+            call.response.accept(listed.filterResponse(call.store.node(), call.request, response));
         }
     }
 
@@ -229,28 +229,28 @@ final class StoreCalls implements StoreClient {
         // Two kinds of segment do not reset the timers: the acknowledgement of a repeated request, which a store with a
         // hung disk still sends, and the end of a signed response, which may be a forgery.
         if (call != null
-                && !segment.is(Segment.CANCEL)
-                && !(segment.is(Segment.NEXT) && call.repeated)
-                && !(call.challenge != null && segment.has(Segment.LAST))) {
+                && !segment.isKind(Segment.CANCEL)
+                && !(segment.isKind(Segment.BURST_ACK) && call.repeated)
+                && !(call.challenge != null && segment.hasFlag(Segment.LAST))) {
             resetTimers(call);
         }
-        if (segment.is(Segment.REQUEST)) {
-            requested(from, requestParts.add(from, segment));
-        } else if (segment.is(Segment.NEXT)) {
-            sender.next(segment.call());
-        } else if (segment.is(Segment.CANCEL)) {
+        if (segment.isKind(Segment.REQUEST)) {
+            requestReceived(from, requestAssembler.add(from, segment));
+        } else if (segment.isKind(Segment.BURST_ACK)) {
+            sender.burstAcknowledged(segment.call());
+        } else if (segment.isKind(Segment.CANCEL)) {
             sender.cancel(segment.call());
-        } else if (segment.is(Segment.RESPONSE) && call != null) {
-            Envelope response = decode(responseParts.add(from, segment));
+        } else if (segment.isKind(Segment.RESPONSE) && call != null) {
+            Envelope response = decode(responseAssembler.add(from, segment));
             if (response != null) {
-                answered(call, response.message());
+                responseReceived(call, response.message());
             }
-        } else if (segment.has(Segment.ENDS_BURST)) {
-            sender.signal(from, Segment.CANCEL, segment.call());
+        } else if (segment.hasFlag(Segment.ENDS_BURST)) {
+            sender.sendControl(from, Segment.CANCEL, segment.call());
         }
     }
 
-    private void requested(Destination.Path from, byte @Nullable [] bytes) {
+    private void requestReceived(Destination.Path from, byte @Nullable [] bytes) {
         Envelope request = decode(bytes);
         if (bytes == null || request == null) {
             return;
@@ -269,11 +269,11 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** Repeats an undeliverable request at the next tick. See {@link dev.banyan.overlay.net.route.PacketListener#returned}. */
-    void returned(byte[] head) {
+    /** Repeats an undeliverable request at the next tick. See {@link dev.banyan.overlay.net.route.PacketListener#undeliverable}. */
+    void packetReturned(byte[] head) {
         Segment segment = Segment.decode(head);
         Call call = segment == null ? null : sent.get(segment.call());
-        if (call != null && !call.to().equals(address)) {
+        if (call != null && !call.storeAddress().equals(address)) {
             sender.cancel(call.id);
             call.repeatNanos = host.nanos();
         }
@@ -289,8 +289,8 @@ final class StoreCalls implements StoreClient {
     }
 
     /** Completes a call with its response. If the signature is rejected, the call stays open for the authentic response. */
-    private void answered(Call call, StoreMessage received) {
-        if (call.to().equals(address)) {
+    private void responseReceived(Call call, StoreMessage received) {
+        if (call.storeAddress().equals(address)) {
             return;
         }
         StoreMessage response = received;
@@ -300,11 +300,11 @@ final class StoreCalls implements StoreClient {
                 call.timeoutCause = "its response was rejected, because " + rejection.get();
                 return;
             }
-            response = signatures.open(call.store, (StoreMessage.SignedResponse) received);
+            response = signatures.unwrap(call.store, (StoreMessage.SignedResponse) received);
         }
         complete(
                 call,
-                response != null && response.answers(call.request)
+                response != null && response.isValidResponseTo(call.request)
                         ? response
                         : new StoreMessage.Failed("its response is malformed"));
     }
@@ -316,22 +316,22 @@ final class StoreCalls implements StoreClient {
         }
         sender.tick();
         for (Call call : List.copyOf(sent.values())) {
-            if (!call.to().equals(address)) {
-                check(call);
+            if (!call.storeAddress().equals(address)) {
+                timeOutOrRetry(call);
             }
         }
         sendQueued();
-        boolean assembling = requestParts.tick();
-        assembling |= responseParts.tick();
+        boolean assembling = requestAssembler.tick();
+        assembling |= responseAssembler.tick();
         return assembling || !sent.isEmpty() || !queued.isEmpty();
     }
 
-    private void check(Call call) {
-        if (host.hasElapsed(TIMEOUT, call.activeNanos) || !catalog.isOnline(call.to())) {
+    private void timeOutOrRetry(Call call) {
+        if (host.hasElapsed(TIMEOUT, call.activeNanos) || !catalog.isOnline(call.storeAddress())) {
             complete(call, new StoreMessage.Failed(call.timeoutCause));
         } else if (host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
             call.repeated = true;
-            route(call);
+            transmit(call);
         }
     }
 }

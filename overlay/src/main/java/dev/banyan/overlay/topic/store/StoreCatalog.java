@@ -28,7 +28,7 @@ final class StoreCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
     private static final String FILE = "stores.json";
     private static final int VERSION = 1;
-    private static final int OFFLINE_MAX = 256;
+    private static final int OFFLINE_STORES_MAX = 256;
     private static final Duration REMEMBERED_MAX = Duration.ofDays(90);
     private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
 
@@ -47,7 +47,7 @@ final class StoreCatalog {
 
     StoreCatalog(StoreHost host, Executor disk, long startedNanos) {
         this.host = host;
-        this.listed = host.listed();
+        this.listed = host.listedStores();
         this.disk = disk;
         this.startedNanos = startedNanos;
         host.directory()
@@ -55,7 +55,7 @@ final class StoreCatalog {
                 .filter(Files::exists)
                 .ifPresent(file -> {
                     try {
-                        learn(JsonFile.readJson(file));
+                        importStores(JsonFile.readJson(file));
                     } catch (IOException e) {
                         LOG.warn("ignoring {}: {}", file, e.toString());
                     }
@@ -71,7 +71,7 @@ final class StoreCatalog {
     }
 
     /** Returns the stores that may be used for a topic name or an encoded topic pattern. */
-    List<KnownStore> of(String key) {
+    List<KnownStore> storesOf(String key) {
         List<KnownStore> all = all();
         return all.stream()
                 .filter(store -> listed.storesAnyOf(store, key) && !isImpostor(store, key, all))
@@ -79,14 +79,14 @@ final class StoreCatalog {
     }
 
     /** Returns a test for whether a topic has a store, online or not. For one thread at a time; nearly free while the topic has no store. */
-    BooleanSupplier presence(String topic) {
+    BooleanSupplier hasStoreTest(String topic) {
         return new BooleanSupplier() {
             private List<KnownStore> unrelated = List.of();
 
             @Override
             public boolean getAsBoolean() {
                 List<KnownStore> current = stores;
-                if (!current.equals(unrelated) && !of(topic).isEmpty()) {
+                if (!current.equals(unrelated) && !storesOf(topic).isEmpty()) {
                     return true;
                 }
                 unrelated = current;
@@ -105,7 +105,7 @@ final class StoreCatalog {
 
     /** Whether a single store has every topic that {@code key} matches, and may be used for each. */
     boolean isFullyStored(String key) {
-        return of(key).stream().anyMatch(store -> listed.storesAllOf(store, key));
+        return storesOf(key).stream().anyMatch(store -> listed.storesAllOf(store, key));
     }
 
     /** Returns the stores that have a topic in common with one of the patterns. */
@@ -150,7 +150,7 @@ final class StoreCatalog {
     }
 
     /** Adds the unknown stores of an {@link #export}, as offline. Returns all stores of the export, as the exporter sees them. */
-    synchronized List<KnownStore> learn(byte[] exported) throws IOException {
+    synchronized List<KnownStore> importStores(byte[] exported) throws IOException {
         if (exported.length == 0) {
             return List.of();
         }
@@ -181,8 +181,8 @@ final class StoreCatalog {
         Map<String, KnownStore> byNode = new TreeMap<>();
         online.forEach(store -> byNode.put(store.node(), store));
         for (KnownStore store : others) {
-            if (byNode.size() < online.size() + OFFLINE_MAX) {
-                byNode.putIfAbsent(store.node(), store.offline(host.millis()));
+            if (byNode.size() < online.size() + OFFLINE_STORES_MAX) {
+                byNode.putIfAbsent(store.node(), store.asOffline(host.millis()));
             }
         }
         List<KnownStore> next = byNode.values().stream()
@@ -205,7 +205,7 @@ final class StoreCatalog {
 
     private void save() {
         try {
-            JsonFile.writeJson(AtomicFile.at(host.createPath(FILE)), export(Integer.MAX_VALUE));
+            JsonFile.writeJson(AtomicFile.at(host.prepareFile(FILE)), export(Integer.MAX_VALUE));
         } catch (IOException e) {
             LOG.warn("cannot save the list of storing nodes: {}", e.toString());
         }

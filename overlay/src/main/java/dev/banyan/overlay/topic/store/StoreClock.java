@@ -21,7 +21,7 @@ final class StoreClock {
      */
     static final Duration UNSIGNED_LEAD = Duration.ofSeconds(1);
 
-    private final class Running {
+    private final class MonotonicTime {
         private long baseMicros;
         private long baseNanos = nanoClock.getAsLong();
 
@@ -39,30 +39,30 @@ final class StoreClock {
 
     private final LongSupplier nanoClock;
     private final LongSupplier millisClock;
-    private final long claimMicrosMax;
-    private final Running running;
-    private final Running trusted;
+    private final long claimLeadMicrosMax;
+    private final MonotonicTime running;
+    private final MonotonicTime trustedTime;
     private long lastMicros;
 
     StoreClock(LongSupplier nanoClock, LongSupplier millisClock) {
         this(nanoClock, millisClock, LEAD_MICROS_MAX);
     }
 
-    private StoreClock(LongSupplier nanoClock, LongSupplier millisClock, long claimMicrosMax) {
+    private StoreClock(LongSupplier nanoClock, LongSupplier millisClock, long claimLeadMicrosMax) {
         this.nanoClock = nanoClock;
         this.millisClock = millisClock;
-        this.claimMicrosMax = claimMicrosMax;
-        this.running = new Running();
-        this.trusted = new Running();
+        this.claimLeadMicrosMax = claimLeadMicrosMax;
+        this.running = new MonotonicTime();
+        this.trustedTime = new MonotonicTime();
     }
 
     /**
      * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others' can reorder messages and widen a purge. So a
-     * store of restricted topics follows claims only a little beyond its {@link #trusted} time. It follows them further if it must keep in step with unlisted stores.
+     * store of restricted topics follows claims only a little beyond its {@link #trustedTime} time. It follows them further if it must keep in step with unlisted stores.
      */
     static StoreClock of(StoreHost host) {
         TopicRules stores = host.permissions().stores();
-        List<String> keys = host.settings().keys();
+        List<String> keys = host.settings().patternKeys();
         if (keys.stream().noneMatch(stores::restricts)) {
             return new StoreClock(host.nanoClock(), host.millisClock());
         }
@@ -78,7 +78,7 @@ final class StoreClock {
 
     /** Returns a time above every time that this clock has returned or accepted. */
     synchronized long next() {
-        trust(wallMicros());
+        observeTrusted(wallMicros());
         lastMicros = Math.max(lastMicros + 1, running.micros());
         return lastMicros;
     }
@@ -87,9 +87,9 @@ final class StoreClock {
      * Returns the time according to only the wall clock and the signed times of listed stores. Stores sign this time,
      * so that unsigned claims cannot accumulate.
      */
-    synchronized long trusted() {
-        trust(wallMicros());
-        return trusted.micros();
+    synchronized long trustedTime() {
+        observeTrusted(wallMicros());
+        return trustedTime.micros();
     }
 
     /** Makes all later results of {@link #next} exceed a time that some member claims, within the limit described at {@link #of}. */
@@ -99,12 +99,12 @@ final class StoreClock {
 
     /** As {@link #observe(long)}, but the limit is at least {@code lead}. */
     synchronized void observe(long micros, Duration lead) {
-        raise(Math.min(micros, trusted() + Math.max(claimMicrosMax, micros(lead))));
+        raise(Math.min(micros, trustedTime() + Math.max(claimLeadMicrosMax, micros(lead))));
     }
 
-    /** As {@link #observe(long)} without that limit, for a time from this node or a listed store. Also raises {@link #trusted}. */
-    synchronized void trust(long micros) {
-        trusted.raise(raise(micros));
+    /** As {@link #observe(long)} without that limit, for a time from this node or a listed store. Also raises {@link #trustedTime}. */
+    synchronized void observeTrusted(long micros) {
+        trustedTime.raise(raise(micros));
     }
 
     private long raise(long micros) {

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
  */
 final class StoreContext {
     /** A node that has just joined may not know all stores for this long. */
-    private static final Duration DISCOVERY = Duration.ofSeconds(2);
+    private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
     /** The longest wait of a replay for a store that fails, or has not come online since this node joined. */
-    static final Duration ORDER_WAIT = Duration.ofSeconds(10);
+    static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(10);
 
     /** A task in progress, which receives ticks until it is removed. */
     interface Activity {
@@ -35,7 +35,7 @@ final class StoreContext {
     final StoreCatalog catalog;
     final StoreClient client;
     final ClockFence fence;
-    private final StoreFailures failures;
+    private final FailureTrackingClient failures;
     private final BooleanSupplier awaitsContact;
     private final Runnable startTicks;
     private final Set<Activity> activities = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ final class StoreContext {
             Runnable startTicks) {
         this.host = host;
         this.catalog = catalog;
-        this.failures = new StoreFailures(host, client);
+        this.failures = new FailureTrackingClient(host, client);
         this.client = failures;
         this.fence = new ClockFence(host, client);
         this.awaitsContact = awaitsContact;
@@ -59,29 +59,29 @@ final class StoreContext {
     }
 
     /**
-     * Whether all stores should be known by now: {@link #DISCOVERY} has passed since a caller began to wait, and since
+     * Whether all stores should be known by now: {@link #DISCOVERY_TIME} has passed since a caller began to wait, and since
      * this node was last without contact to its group.
      */
-    boolean hasDiscovered(long sinceNanos) {
+    boolean isDiscoveryOver(long sinceNanos) {
         if (awaitsContact.getAsBoolean()) {
             lastIsolatedNanos = host.nanos();
         }
-        return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, lastIsolatedNanos);
+        return host.hasElapsed(DISCOVERY_TIME, sinceNanos) && host.hasElapsed(DISCOVERY_TIME, lastIsolatedNanos);
     }
 
     /**
      * Whether an awaited store may appear offline only because this node has just met its group. False once the caller
-     * has waited for {@link #ORDER_WAIT}.
+     * has waited for {@link #REPLAY_WAIT_MAX}.
      */
     boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
-        return !host.hasElapsed(ORDER_WAIT, sinceNanos)
-                && !(hasDiscovered(lastIsolatedNanos) && host.hasElapsed(ORDER_WAIT, lastIsolatedNanos))
+        return !host.hasElapsed(REPLAY_WAIT_MAX, sinceNanos)
+                && !(isDiscoveryOver(lastIsolatedNanos) && host.hasElapsed(REPLAY_WAIT_MAX, lastIsolatedNanos))
                 && !awaitedStores(key).stream().allMatch(KnownStore::online);
     }
 
-    /** Whether a store is online, and has not been failing continuously for {@link #ORDER_WAIT}. Any thread. */
+    /** Whether a store is online, and has not been failing continuously for {@link #REPLAY_WAIT_MAX}. Any thread. */
     boolean isResponsive(KnownStore store) {
-        return store.online() && !failures.hasFailedFor(store, ORDER_WAIT);
+        return store.online() && !failures.hasFailedFor(store, REPLAY_WAIT_MAX);
     }
 
     /** As {@link StoreCatalog#isAwaited}, but a store that keeps failing counts as offline. */
@@ -91,23 +91,23 @@ final class StoreContext {
     }
 
     List<KnownStore> awaitedStores(String key) {
-        return catalog.of(key).stream().filter(this::isAwaited).toList();
+        return catalog.storesOf(key).stream().filter(this::isAwaited).toList();
     }
 
     /** The responsive stores of a topic or pattern. Any thread. */
     List<KnownStore> responsiveStores(String key) {
-        return catalog.of(key).stream().filter(this::isResponsive).toList();
+        return catalog.storesOf(key).stream().filter(this::isResponsive).toList();
     }
 
     /** Names the settings that decide which nodes store a topic or pattern. */
-    String settingsOf(String key) {
+    String settingNamesFor(String key) {
         return "banyan.topic.durable"
                 + (host.permissions().stores().restricts(key) ? " and " + ListedStores.SETTING : "");
     }
 
     /** A suffix for an error message about missing stores, naming the stores that this node ignores; empty if there are none. */
-    String unlistedStoresOf(String key) {
-        List<KnownStore> usable = catalog.of(key);
+    String unlistedStoresHint(String key) {
+        List<KnownStore> usable = catalog.storesOf(key);
         String names = catalog.all().stream()
                 .filter(store -> store.storesAnyOf(key) && !usable.contains(store))
                 .map(KnownStore::node)
@@ -159,7 +159,7 @@ final class StoreContext {
     }
 
     void storesChanged() {
-        fence.retain(catalog.all());
+        fence.retainStores(catalog.all());
         List.copyOf(activities).forEach(Activity::storesChanged);
     }
 

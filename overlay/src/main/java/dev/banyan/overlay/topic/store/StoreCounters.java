@@ -12,7 +12,7 @@ final class StoreCounters {
     }
 
     long get(String name) throws SQLException {
-        return sql.number("SELECT value FROM counters WHERE name = ?", name);
+        return sql.queryLong("SELECT value FROM counters WHERE name = ?", name);
     }
 
     void set(String name, long value) throws SQLException {

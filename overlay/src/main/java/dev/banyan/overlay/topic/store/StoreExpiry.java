@@ -16,16 +16,16 @@ final class StoreExpiry {
     /** The maximum number of tombstones: rows of streams without messages, kept so that subscribers learn exactly what they missed. */
     static final int TOMBSTONES_MAX = 100_000;
 
-    /** A transaction ends after deleting this many bytes, or {@link #ROWS_MAX} chunks. */
+    /** A transaction ends after deleting this many bytes, or {@link #TRANSACTION_ROWS_MAX} chunks. */
     private static final int TRANSACTION_BYTES = 1 << 20;
 
-    private static final int ROWS_MAX = 512;
+    private static final int TRANSACTION_ROWS_MAX = 512;
 
     /**
      * At the size limit, the bytes of a rule with {@code max-messages} are divided by this, so that eviction prefers
      * other rules.
      */
-    private static final int COUNTED_WEIGHT = 9;
+    private static final int COUNT_LIMITED_DIVISOR = 9;
 
     /** Performs one deletion, and returns its size; 0 if nothing is due. */
     @FunctionalInterface
@@ -39,8 +39,8 @@ final class StoreExpiry {
     private final ChunkDeleter deleter;
     private final SurplusMessages surplus;
     private final StoreScrubber scrubber;
-    private String trimmedTopic = "";
-    private long tombstonesCheckedAt = -1;
+    private String lastTrimmedTopic = "";
+    private long changesAtTombstoneCheck = -1;
 
     StoreExpiry(Sqlite sql, DurableSettings settings) {
         this.sql = sql;
@@ -64,7 +64,7 @@ final class StoreExpiry {
                 for (String topic : sql.query("SELECT name FROM topics", row -> row.getString(1))) {
                     sql.update(
                             "UPDATE streams SET rule = ?1 WHERE topic = ?2 AND rule != ?1",
-                            settings.ruleOf(topic),
+                            settings.ruleNumberOf(topic),
                             topic);
                 }
                 counters.set("rules", fingerprint);
@@ -74,12 +74,12 @@ final class StoreExpiry {
 
     /** Evicts before a write, in its transaction. The write reuses the freed pages, which saves zeroing them. */
     void makeRoom(long bytes) throws SQLException {
-        repeat(() -> deleteExcess(bytes), 2 * bytes);
+        repeatUpTo(() -> deleteOverSizeLimit(bytes), 2 * bytes);
     }
 
     /** Evicts after a write, in its transaction. The excess from a lowered limit is left to {@link #expire}. */
     void enforceSizeLimits(long writtenBytes) throws SQLException {
-        repeat(() -> deleteExcess(0), 2 * writtenBytes + TRANSACTION_BYTES);
+        repeatUpTo(() -> deleteOverSizeLimit(0), 2 * writtenBytes + TRANSACTION_BYTES);
     }
 
     /**
@@ -91,23 +91,23 @@ final class StoreExpiry {
      */
     boolean evictUnmigrated(long bytes) throws SQLException {
         long before = counters.get("bytes");
-        sql.transaction(() -> repeat(this::deleteOldestUnmigrated, Math.min(bytes, TRANSACTION_BYTES)));
+        sql.transaction(() -> repeatUpTo(this::deleteOldestUnmigrated, Math.min(bytes, TRANSACTION_BYTES)));
         return counters.get("bytes") < before;
     }
 
     /** Runs a step until it has deleted this many bytes or finds nothing. Returns whether it may have more to delete. */
-    private static boolean repeat(Step step, long bytes) throws SQLException {
+    private static boolean repeatUpTo(Step step, long bytes) throws SQLException {
         for (long left = bytes; left > 0; ) {
             long deleted = step.run();
             if (deleted == 0) {
                 return false;
             }
-            left -= Math.max(deleted, TRANSACTION_BYTES / ROWS_MAX);
+            left -= Math.max(deleted, TRANSACTION_BYTES / TRANSACTION_ROWS_MAX);
         }
         return true;
     }
 
-    private long deleteExcess(long comingBytes) throws SQLException {
+    private long deleteOverSizeLimit(long comingBytes) throws SQLException {
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long limit = settings.rule(rule).maxBytes();
             if (limit != RetentionRule.UNLIMITED && counters.get("bytes-" + rule) > limit) {
@@ -122,8 +122,8 @@ final class StoreExpiry {
         if (settings.retention().isEmpty()) {
             return deleteOldest(0, Long.MAX_VALUE);
         }
-        for (String topic : surplus.topics("", 1)) {
-            long trimmed = trim(topic, Long.MAX_VALUE);
+        for (String topic : surplus.topicsWithSurplus("", 1)) {
+            long trimmed = deleteSurplus(topic, Long.MAX_VALUE);
             if (trimmed > 0) {
                 return trimmed;
             }
@@ -133,7 +133,7 @@ final class StoreExpiry {
         long largestWeight = 0;
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long bytes = counters.get("bytes-" + rule);
-            long weight = settings.rule(rule).countsMessages() ? bytes / COUNTED_WEIGHT : bytes;
+            long weight = settings.rule(rule).limitsMessages() ? bytes / COUNT_LIMITED_DIVISOR : bytes;
             unruled -= bytes;
             if (weight > largestWeight) {
                 largest = rule;
@@ -145,17 +145,17 @@ final class StoreExpiry {
 
     /** Before schema version 3, only the chunks are indexed by age, not the streams. */
     private long deleteOldestUnmigrated() throws SQLException {
-        for (int offset = 0; ; offset += ROWS_MAX) {
+        for (int offset = 0; ; offset += TRANSACTION_ROWS_MAX) {
             List<Map.Entry<Long, String>> oldest = sql.query(
                     "SELECT stream, topic FROM chunks CROSS JOIN streams ON streams.id = stream ORDER BY stored LIMIT ? OFFSET ?",
                     row -> Map.entry(row.getLong(1), row.getString(2)),
-                    settings.retention().isEmpty() ? 1 : ROWS_MAX,
+                    settings.retention().isEmpty() ? 1 : TRANSACTION_ROWS_MAX,
                     offset);
             if (oldest.isEmpty()) {
                 return 0;
             }
             for (Map.Entry<Long, String> stream : oldest) {
-                if (!settings.rule(settings.ruleOf(stream.getValue())).countsMessages()) {
+                if (!settings.rule(settings.ruleNumberOf(stream.getValue())).limitsMessages()) {
                     return deleter.deleteHead(stream.getKey(), Long.MAX_VALUE);
                 }
             }
@@ -163,7 +163,7 @@ final class StoreExpiry {
     }
 
     private long deleteOldest(int rule, long storedMillisMax) throws SQLException {
-        long stream = sql.number(
+        long stream = sql.queryLong(
                 "SELECT id FROM streams WHERE rule = ? AND oldest <= ? ORDER BY oldest LIMIT 1", rule, storedMillisMax);
         return stream == 0 ? 0 : deleter.deleteHead(stream, Long.MAX_VALUE);
     }
@@ -187,7 +187,7 @@ final class StoreExpiry {
     }
 
     /** Deletes a topic's messages beyond {@code max-messages}, up to the size of a transaction. Returns the deleted bytes. */
-    private long trim(String topic, long stampMax) throws SQLException {
+    private long deleteSurplus(String topic, long stampMax) throws SQLException {
         long before = counters.get("bytes");
         for (Map.Entry<Long, Long> stream : surplus.find(topic, stampMax).entrySet()) {
             long left = TRANSACTION_BYTES - (before - counters.get("bytes"));
@@ -195,26 +195,26 @@ final class StoreExpiry {
                 break;
             }
             sql.update("UPDATE streams SET trimmed = max(trimmed, ?) WHERE id = ?", stream.getValue(), stream.getKey());
-            repeat(() -> deleter.deleteHead(stream.getKey(), stream.getValue()), left);
+            repeatUpTo(() -> deleter.deleteHead(stream.getKey(), stream.getValue()), left);
         }
         return before - counters.get("bytes");
     }
 
     /** Visits the topics in turn, because a topic whose surplus is too recent must not hold up the others. Returns whether more may be due. */
-    private boolean trimSome(long stampMax) throws SQLException {
+    private boolean deleteSomeSurplus(long stampMax) throws SQLException {
         long left = TRANSACTION_BYTES;
-        List<String> topics = surplus.topics(trimmedTopic, ROWS_MAX);
+        List<String> topics = surplus.topicsWithSurplus(lastTrimmedTopic, TRANSACTION_ROWS_MAX);
         for (String topic : topics) {
-            for (long trimmed = trim(topic, stampMax); trimmed > 0; trimmed = trim(topic, stampMax)) {
-                left -= Math.max(trimmed, TRANSACTION_BYTES / ROWS_MAX);
+            for (long trimmed = deleteSurplus(topic, stampMax); trimmed > 0; trimmed = deleteSurplus(topic, stampMax)) {
+                left -= Math.max(trimmed, TRANSACTION_BYTES / TRANSACTION_ROWS_MAX);
                 if (left <= 0) {
                     return true;
                 }
             }
-            trimmedTopic = topic;
+            lastTrimmedTopic = topic;
         }
-        trimmedTopic = topics.size() == ROWS_MAX ? trimmedTopic : "";
-        return topics.size() == ROWS_MAX;
+        lastTrimmedTopic = topics.size() == TRANSACTION_ROWS_MAX ? lastTrimmedTopic : "";
+        return topics.size() == TRANSACTION_ROWS_MAX;
     }
 
     /**
@@ -224,30 +224,30 @@ final class StoreExpiry {
      */
     boolean expire(long nowMillis, long orderedUpTo, int tombstonesMax) throws SQLException {
         AtomicBoolean more = new AtomicBoolean();
-        sql.transaction(() -> more.set(repeat(this::deletePurged, TRANSACTION_BYTES)
-                || repeat(() -> deleteExcess(0), TRANSACTION_BYTES)
-                || repeat(() -> deleteTooOld(nowMillis), TRANSACTION_BYTES)
-                || trimSome(orderedUpTo)));
+        sql.transaction(() -> more.set(repeatUpTo(this::deletePurged, TRANSACTION_BYTES)
+                || repeatUpTo(() -> deleteOverSizeLimit(0), TRANSACTION_BYTES)
+                || repeatUpTo(() -> deleteTooOld(nowMillis), TRANSACTION_BYTES)
+                || deleteSomeSurplus(orderedUpTo)));
         if (!more.get()) {
             forgetTombstones(tombstonesMax);
         }
         boolean purgesDeleted =
-                sql.number("SELECT id FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1") == 0;
+                sql.queryLong("SELECT id FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1") == 0;
         return scrubber.step(nowMillis, deleter.deletions(), purgesDeleted) || more.get();
     }
 
     private void forgetTombstones(int tombstonesMax) throws SQLException {
         long state = counters.get("revision") + deleter.deletions();
-        if (state == tombstonesCheckedAt && tombstonesMax == TOMBSTONES_MAX) {
+        if (state == changesAtTombstoneCheck && tombstonesMax == TOMBSTONES_MAX) {
             return;
         }
-        long excess = sql.number(
+        long excess = sql.queryLong(
                 "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
                 tombstonesMax);
         if (excess > 0) {
             sql.transaction(() -> new ForgottenStreams(sql).forgetUpTo(excess));
         }
-        tombstonesCheckedAt = state;
+        changesAtTombstoneCheck = state;
     }
 
     /** Whether no purged message is left in the file or its write-ahead log. */

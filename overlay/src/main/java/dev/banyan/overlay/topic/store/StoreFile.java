@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** Opens {@code messages.db}, tries again while that fails, and replaces it when it is damaged. Blocks; one thread at a time, unless stated otherwise. */
 final class StoreFile {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFile.class);
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
     /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long as the attempt. */
     private static final int RETRY_FACTOR = 3;
@@ -30,7 +30,7 @@ final class StoreFile {
     /** The counter that is 1 until a salvage has ended, so that it continues after a restart. */
     private static final String SALVAGING = "salvaging";
 
-    private record Open(Sqlite sql, MessageDatabase database) {}
+    private record OpenDatabase(Sqlite sql, MessageDatabase database) {}
 
     private final StoreHost host;
     private final Path file;
@@ -42,12 +42,12 @@ final class StoreFile {
     private final StoreVolume volume;
     private final StoreSpace space;
     private final StoreClock clock;
-    private @Nullable Open open;
+    private @Nullable OpenDatabase open;
     private boolean damaged;
     private boolean salvaging;
     private long retryNanos;
     private long replacedNanos;
-    private volatile String unavailable = "it is not open";
+    private volatile String unavailableReason = "it is not open";
     private volatile long id;
     private volatile boolean hasDamagedCopy;
 
@@ -76,8 +76,8 @@ final class StoreFile {
     }
 
     /** The reason why the database cannot be used; empty if it can. Any thread. */
-    String unavailable() {
-        return unavailable;
+    String unavailableReason() {
+        return unavailableReason;
     }
 
     /** The path of the file that was set aside; empty if there is none. Any thread. */
@@ -86,36 +86,36 @@ final class StoreFile {
     }
 
     MessageDatabase database() throws SQLException {
-        return usable().database();
+        return requireOpen().database();
     }
 
     Sqlite connection() throws SQLException {
-        return usable().sql();
+        return requireOpen().sql();
     }
 
-    private Open usable() throws SQLException {
-        if (open == null || !unavailable.isEmpty()) {
-            throw new SQLException(unavailable);
+    private OpenDatabase requireOpen() throws SQLException {
+        if (open == null || !unavailableReason.isEmpty()) {
+            throw new SQLException(unavailableReason);
         }
         return open;
     }
 
-    void admit(List<StoreUpdate> updates) throws SQLException {
-        space.admit(connection(), updates);
+    void requireSpace(List<StoreUpdate> updates) throws SQLException {
+        space.requireSpace(connection(), updates);
     }
 
     /** Records a failed access, and returns the cause to report. */
-    String failed(Exception e) {
+    String recordFailure(Exception e) {
         if (Sqlite.isDamage(e)) {
             damaged = true;
-            unavailable = file + " is damaged, and will be replaced: " + e.getMessage();
+            unavailableReason = file + " is damaged, and will be replaced: " + e.getMessage();
         }
-        return unavailable.isEmpty() ? String.valueOf(e.getMessage()) : unavailable;
+        return unavailableReason.isEmpty() ? String.valueOf(e.getMessage()) : unavailableReason;
     }
 
-    /** Opens the database. {@link #unavailable} reports a failure. */
+    /** Opens the database. {@link #unavailableReason} reports a failure. */
     void open() {
-        attempt(false);
+        tryOpen(false);
     }
 
     /** Repeats a failed {@link #open} or replaces a damaged file, if that is due. Returns whether the database has become usable. */
@@ -125,9 +125,9 @@ final class StoreFile {
                 ? host.hasElapsed(REPLACEMENT_PAUSE, replacedNanos)
                 : open == null && host.nanos() - retryNanos >= 0;
         if (due) {
-            attempt(damaged);
+            tryOpen(damaged);
         }
-        return due && unavailable.isEmpty();
+        return due && unavailableReason.isEmpty();
     }
 
     private void expireDamagedCopy() {
@@ -139,7 +139,7 @@ final class StoreFile {
         try {
             if (host.millis() - movedMillis > host.settings().longestAge().toMillis()) {
                 deleteDamagedCopy("because its messages have expired");
-            } else if (connection().number("SELECT max(stamp) FROM purges")
+            } else if (connection().queryLong("SELECT max(stamp) FROM purges")
                             > TimeUnit.MILLISECONDS.toMicros(movedMillis)
                     && new StoreCounters(connection()).get(SALVAGING) == 0) {
                 deleteDamagedCopy("because it may contain purged messages");
@@ -149,28 +149,28 @@ final class StoreFile {
         }
     }
 
-    private void attempt(boolean replace) {
+    private void tryOpen(boolean replace) {
         long beganNanos = host.nanos();
         try {
             if (replace) {
                 setAside();
             }
-            Open opened = connect();
+            OpenDatabase opened = connect();
             open = opened;
             if (salvaging || (Files.exists(damagedCopy) && new StoreCounters(opened.sql()).get(SALVAGING) != 0)) {
                 salvage(opened);
             }
             id = opened.database().id();
-            unavailable = "";
+            unavailableReason = "";
         } catch (IOException | SQLException | RuntimeException e) {
             close();
-            unavailable = "cannot open " + file + ": " + e.getMessage();
-            failed(e);
-            retryNanos = host.nanos() + Math.max(RETRY.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
+            unavailableReason = "cannot open " + file + ": " + e.getMessage();
+            recordFailure(e);
+            retryNanos = host.nanos() + Math.max(RETRY_PAUSE.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
         }
     }
 
-    private Open connect() throws IOException, SQLException {
+    private OpenDatabase connect() throws IOException, SQLException {
         AtomicFile.at(Objects.requireNonNull(file.getParent()))
                 .withPermissions("rwx------")
                 .createDirectories();
@@ -190,7 +190,7 @@ final class StoreFile {
                 database = new MessageDatabase(sql, host.settings(), clock);
                 LOG.info("the store of durable topics continues from the backup in {}", file);
             }
-            return new Open(sql, database);
+            return new OpenDatabase(sql, database);
         } catch (IOException | SQLException | RuntimeException e) {
             if (Sqlite.isFull(e)) {
                 space.migrationDidNotFit();
@@ -201,7 +201,7 @@ final class StoreFile {
     }
 
     private Sqlite connectWithEmptyLog() throws IOException, SQLException {
-        StuckLog.finish(file, FileChannel::open);
+        StuckLog.applyDetached(file, FileChannel::open);
         Sqlite sql = new Sqlite(file);
         long stuckFrames;
         try {
@@ -216,9 +216,9 @@ final class StoreFile {
             }
         }
         // Closing has completed the checkpoint if there is room again.
-        if (Files.exists(Sqlite.logOf(file))) {
+        if (Files.exists(Sqlite.walOf(file))) {
             StuckLog.detach(file, stuckFrames);
-            StuckLog.finish(file, FileChannel::open);
+            StuckLog.applyDetached(file, FileChannel::open);
         }
         return new Sqlite(file);
     }
@@ -226,13 +226,13 @@ final class StoreFile {
     private void setAside() throws IOException {
         close();
         replacedNanos = host.nanos();
-        Files.deleteIfExists(Sqlite.logOf(damagedCopy));
+        Files.deleteIfExists(Sqlite.walOf(damagedCopy));
         AtomicFile.at(damagedCopy).moveFrom(file);
         damaged = false;
         hasDamagedCopy = true;
         salvaging = true;
-        if (Files.exists(Sqlite.logOf(file))) {
-            AtomicFile.at(Sqlite.logOf(damagedCopy)).moveFrom(Sqlite.logOf(file));
+        if (Files.exists(Sqlite.walOf(file))) {
+            AtomicFile.at(Sqlite.walOf(damagedCopy)).moveFrom(Sqlite.walOf(file));
         }
         Files.setLastModifiedTime(damagedCopy, FileTime.fromMillis(host.millis()));
         LOG.warn(
@@ -244,7 +244,7 @@ final class StoreFile {
     }
 
     /** Copies the damaged file's readable purges and messages, even if there are other stores, which may be offline, full or behind. */
-    private void salvage(Open into) throws SQLException {
+    private void salvage(OpenDatabase into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);
         boolean alone = isOnlyCopy.getAsBoolean();
@@ -255,9 +255,9 @@ final class StoreFile {
         boolean fits = true;
         try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
             into.database().purges().apply(salvage.purges());
-            List<StoreUpdate> first = alone || hasRoomForBoth() ? salvage.next() : List.of();
-            for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.next()) {
-                if (!admitsSalvaged(into, batch)) {
+            List<StoreUpdate> first = alone || hasRoomForSalvage() ? salvage.nextBatch() : List.of();
+            for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.nextBatch()) {
+                if (!hasRoomForBatch(into, batch)) {
                     fits = false;
                     break;
                 }
@@ -275,9 +275,9 @@ final class StoreFile {
         LOG.warn("salvaged {} messages from {}", messages, damagedCopy);
     }
 
-    private boolean admitsSalvaged(Open into, List<StoreUpdate> batch) {
+    private boolean hasRoomForBatch(OpenDatabase into, List<StoreUpdate> batch) {
         try {
-            space.admit(into.sql(), batch);
+            space.requireSpace(into.sql(), batch);
             return true;
         } catch (SQLException full) {
             LOG.warn(
@@ -287,15 +287,15 @@ final class StoreFile {
         }
     }
 
-    private boolean hasRoomForBoth() {
-        return volume.room(Objects.requireNonNull(file.getParent())).spareBytes()
+    private boolean hasRoomForSalvage() {
+        return volume.spaceOf(Objects.requireNonNull(file.getParent())).spareBytes()
                 > damagedCopy.toFile().length()
-                        + Sqlite.logOf(damagedCopy).toFile().length();
+                        + Sqlite.walOf(damagedCopy).toFile().length();
     }
 
     private boolean deleteDamagedCopy(String reason) {
         try {
-            Files.deleteIfExists(Sqlite.logOf(damagedCopy));
+            Files.deleteIfExists(Sqlite.walOf(damagedCopy));
             if (Files.deleteIfExists(damagedCopy)) {
                 hasDamagedCopy = false;
                 LOG.info("deleted {} {}", damagedCopy, reason);
@@ -308,10 +308,10 @@ final class StoreFile {
     }
 
     void close() {
-        Open closing = open;
+        OpenDatabase closing = open;
         open = null;
-        if (unavailable.isEmpty()) {
-            unavailable = "it is closed";
+        if (unavailableReason.isEmpty()) {
+            unavailableReason = "it is closed";
         }
         try {
             if (closing != null) {

@@ -11,14 +11,14 @@ final class StoreHealth {
     private String writeFailure = "";
 
     private String otherFailure = "";
-    private String logged = "";
-    private long count;
+    private String lastLogged = "";
+    private long failureCount;
 
-    synchronized void add(String cause, boolean isWrite) {
-        count++;
-        if (!cause.equals(logged) && !cause.equals(writeFailure) && !cause.equals(otherFailure)) {
+    synchronized void recordFailure(String cause, boolean isWrite) {
+        failureCount++;
+        if (!cause.equals(lastLogged) && !cause.equals(writeFailure) && !cause.equals(otherFailure)) {
             LOG.warn("the store of durable topics is failing: {}", cause);
-            logged = cause;
+            lastLogged = cause;
         }
         if (isWrite) {
             writeFailure = cause;
@@ -28,24 +28,24 @@ final class StoreHealth {
     }
 
     /** Messages have been written, or the database has been opened again. */
-    synchronized void written() {
+    synchronized void writeSucceeded() {
         if (!writeFailure.isEmpty()) {
             LOG.info("the store of durable topics works again");
-            logged = "";
+            lastLogged = "";
         }
         writeFailure = "";
     }
 
-    synchronized void maintained() {
+    synchronized void expirySucceeded() {
         otherFailure = "";
     }
 
     /** The cause of the current failure; empty if the store works. */
-    synchronized String current() {
+    synchronized String currentFailure() {
         return writeFailure.isEmpty() ? otherFailure : writeFailure;
     }
 
-    synchronized long count() {
-        return count;
+    synchronized long failureCount() {
+        return failureCount;
     }
 }

@@ -32,7 +32,7 @@ record StoreHost(
         String group,
         TopicPermissions permissions,
         MessageSignatures signatures) {
-    ListedStores listed() {
+    ListedStores listedStores() {
         return new ListedStores(permissions.stores());
     }
 
@@ -54,7 +54,7 @@ record StoreHost(
     }
 
     /** Returns the path of a file in the group's directory, and creates that directory if necessary. Blocks. */
-    Path createPath(String name) throws IOException {
+    Path prepareFile(String name) throws IOException {
         Path file = directory
                 .orElseThrow(() -> new IOException("banyan.state-directory is not set"))
                 .resolve(name);

@@ -17,7 +17,7 @@ final class StoreListing {
 
     interface Owner {
         /** Receives one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
-        void listed(List<StreamSummary> streams, boolean forgotten);
+        void pageReceived(List<StreamSummary> streams, boolean forgotten);
 
         /** Ends a pass, which is complete if every store that is still awaited has responded. */
         void passEnded(boolean complete);
@@ -33,19 +33,19 @@ final class StoreListing {
     private final Queue<KnownStore> remaining = new ArrayDeque<>();
 
     /** By node, the ID of the store whose last page has been received at least once. */
-    private final Map<String, Long> finished = new HashMap<>();
+    private final Map<String, Long> listedStoreIds = new HashMap<>();
 
     private Duration pause = Duration.ZERO;
     private long endedNanos;
     /** The lowest clock among the stores that this pass has listed to their end. */
     private long passClock;
 
-    private long hurriedNanos;
+    private long backoffResetNanos;
     private boolean due = true;
     private boolean complete;
     private boolean asking;
 
-    /** Whether the outstanding request precedes {@link #relist}. */
+    /** Whether the outstanding request precedes {@link #invalidate}. */
     private boolean stale;
 
     private boolean cancelled;
@@ -56,18 +56,18 @@ final class StoreListing {
         this.withContent = withContent;
         this.owner = owner;
         this.endedNanos = context.host.nanos();
-        this.hurriedNanos = endedNanos;
+        this.backoffResetNanos = endedNanos;
     }
 
     /** Requests a pass without a pause, and resets the backoff. */
-    void hurry() {
+    void requestPassNow() {
         pause = Duration.ZERO;
-        hurriedNanos = context.host.nanos();
+        backoffResetNanos = context.host.nanos();
         due = true;
     }
 
     /** Requests one more pass, after the current pause. */
-    void later() {
+    void requestPassLater() {
         if (!due) {
             due = true;
             endedNanos = context.host.nanos();
@@ -82,9 +82,9 @@ final class StoreListing {
         return !remaining.isEmpty();
     }
 
-    /** Returns every store to {@link #unlisted} until it has answered a later request. */
-    void relist() {
-        finished.clear();
+    /** Returns every store to {@link #pendingStores} until it has answered a later request. */
+    void invalidate() {
+        listedStoreIds.clear();
         stale = true;
     }
 
@@ -93,24 +93,24 @@ final class StoreListing {
     }
 
     /** Returns the stores whose last page has not been received yet. */
-    List<KnownStore> unlisted() {
-        return context.catalog.of(position.key).stream()
-                .filter(store -> finished.getOrDefault(store.node(), 0L) != store.id())
+    List<KnownStore> pendingStores() {
+        return context.catalog.storesOf(position.key).stream()
+                .filter(store -> listedStoreIds.getOrDefault(store.node(), 0L) != store.id())
                 .toList();
     }
 
     /** Requests the next page, if one is due. */
-    void next() {
+    void requestNextPage() {
         if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
             return;
         }
         if (remaining.isEmpty()) {
-            List<KnownStore> stores = context.catalog.of(position.key);
+            List<KnownStore> stores = context.catalog.storesOf(position.key);
             stores.stream().filter(KnownStore::online).forEach(remaining::add);
             complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
             passClock = Long.MAX_VALUE;
             // Stores can still obtain earlier messages for as long as nodes retain them.
-            due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), hurriedNanos)
+            due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), backoffResetNanos)
                     || pause.toNanos() < BACKOFF.maxNanos();
             pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
         }
@@ -124,7 +124,8 @@ final class StoreListing {
             // Inline the content only if no store's log can be read; otherwise messages are read in the stored order.
             boolean inline =
                     withContent && context.responsiveStores(position.key).isEmpty();
-            context.client.ask(store, position.nextPage(store.id(), inline), response -> received(store, response));
+            context.client.ask(
+                    store, position.nextPageRequest(store.id(), inline), response -> received(store, response));
         }
     }
 
@@ -135,9 +136,9 @@ final class StoreListing {
         }
         if (response instanceof StoreMessage.Page page) {
             due |= page.unwritten();
-            owner.listed(page.streams(), position.advance(store.id(), page));
+            owner.pageReceived(page.streams(), position.advance(store.id(), page));
             if (!page.more() && !stale) {
-                finished.put(store.node(), store.id());
+                listedStoreIds.put(store.node(), store.id());
                 passClock = Math.min(passClock, page.clock());
                 remaining.remove();
             }

@@ -20,8 +20,8 @@ final class StoreLog {
     /** If more topics than this start with a pattern's literal prefix, all topics are scanned. */
     private static final int TOPICS_MAX = 512;
 
-    private static final String MARKS = "SELECT stream, last, stamp FROM marks ";
-    private static final String IDS = "(SELECT value FROM json_each(?))";
+    private static final String SELECT_MARKS = "SELECT stream, last, stamp FROM marks ";
+    private static final String JSON_IDS = "(SELECT value FROM json_each(?))";
 
     private final Sqlite sql;
 
@@ -52,7 +52,7 @@ final class StoreLog {
 
     /** Returns the stamp of a message; 0 if no mark covers it. */
     long stampOf(long stream, long number) throws SQLException {
-        return sql.number(
+        return sql.queryLong(
                 "SELECT stamp FROM marks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1", stream, number);
     }
 
@@ -62,7 +62,7 @@ final class StoreLog {
     }
 
     private long lastAt(long stream, long stamp, long upTo) throws SQLException {
-        return sql.number(
+        return sql.queryLong(
                 "SELECT last FROM marks WHERE stream = ? AND last <= ? AND +stamp <= ? ORDER BY last DESC LIMIT 1",
                 stream,
                 upTo,
@@ -70,28 +70,30 @@ final class StoreLog {
     }
 
     /** Returns the first marks after a stamp. If the keys match many topics, the result also includes marks of other topics. */
-    List<Row> after(List<String> keys, long stamp, int limit) throws SQLException {
+    List<Row> marksAfter(List<String> keys, long stamp, int limit) throws SQLException {
         Sqlite.RowReader<Row> reader = row -> new Row(row.getLong(1), row.getLong(2), row.getLong(3));
         Optional<String> topics = topicIds(keys);
         return topics.isEmpty()
-                ? sql.query(MARKS + "WHERE stamp > ? ORDER BY stamp LIMIT ?", reader, stamp, limit)
+                ? sql.query(SELECT_MARKS + "WHERE stamp > ? ORDER BY stamp LIMIT ?", reader, stamp, limit)
                 : sql.query(
-                        MARKS + "INDEXED BY topic_log WHERE topic IN " + IDS + " AND stamp > ? ORDER BY stamp LIMIT ?",
+                        SELECT_MARKS + "INDEXED BY topic_log WHERE topic IN " + JSON_IDS
+                                + " AND stamp > ? ORDER BY stamp LIMIT ?",
                         reader,
                         topics.get(),
                         stamp,
                         limit);
     }
 
-    /** Like {@link #after}, for the rows of the streams that have changed after a revision. */
-    <T> List<T> changed(List<String> keys, long revision, int limit, Sqlite.RowReader<T> reader) throws SQLException {
+    /** Like {@link #marksAfter}, for the rows of the streams that have changed after a revision. */
+    <T> List<T> streamsChangedAfter(List<String> keys, long revision, int limit, Sqlite.RowReader<T> reader)
+            throws SQLException {
         Optional<String> topics = topicIds(keys);
         return topics.isEmpty()
                 ? sql.query(
                         "SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", reader, revision, limit)
                 : sql.query(
                         "SELECT * FROM streams INDEXED BY topic_changes WHERE topic IN (SELECT name FROM topics WHERE id IN "
-                                + IDS + ") AND revision > ? ORDER BY revision LIMIT ?",
+                                + JSON_IDS + ") AND revision > ? ORDER BY revision LIMIT ?",
                         reader,
                         topics.get(),
                         revision,
@@ -104,7 +106,7 @@ final class StoreLog {
         for (String key : keys) {
             TopicFilter pattern = TopicFilter.ofKey(key);
             if (pattern == null) {
-                ids.add(sql.number("SELECT id FROM topics WHERE name = ?", key));
+                ids.add(sql.queryLong("SELECT id FROM topics WHERE name = ?", key));
                 continue;
             }
             String prefix = pattern.text().split("[*>]", -1)[0];

@@ -60,10 +60,10 @@ sealed interface StoreMessage {
     }
 
     /** Whether a text from a peer is a topic name, or a pattern encoded by {@link TopicFilter#key}. */
-    static boolean isKey(@Nullable String key) {
+    static boolean isTopicOrPattern(@Nullable String key) {
         try {
             if (key != null && TopicFilter.ofKey(key) == null) {
-                StreamId.checkedTopic(key);
+                StreamId.requireValidTopic(key);
             }
             return key != null;
         } catch (IllegalArgumentException e) {
@@ -72,12 +72,12 @@ sealed interface StoreMessage {
     }
 
     /** Whether a list from a peer exists, and has only items that pass a test. */
-    static <T> boolean hasOnly(@Nullable List<T> items, Predicate<T> test) {
+    static <T> boolean allValid(@Nullable List<T> items, Predicate<T> test) {
         return items != null && items.stream().allMatch(item -> item != null && test.test(item));
     }
 
     /** Whether this is a well-formed response of the type that the request expects, and contains only what was requested. */
-    default boolean answers(StoreMessage request) {
+    default boolean isValidResponseTo(StoreMessage request) {
         return false;
     }
 
@@ -92,7 +92,9 @@ sealed interface StoreMessage {
             implements StoreMessage {
         @Override
         public boolean isValid() {
-            return hasOnly(keys, StoreMessage::isKey) && keys.size() <= DurableSettings.PATTERNS_MAX && always != null;
+            return allValid(keys, StoreMessage::isTopicOrPattern)
+                    && keys.size() <= DurableSettings.PATTERNS_MAX
+                    && always != null;
         }
 
         boolean covers(String topic) {
@@ -136,7 +138,7 @@ sealed interface StoreMessage {
             long clock,
             boolean unwritten)
             implements StoreMessage {
-        Page with(List<StreamSummary> some) {
+        Page withStreams(List<StreamSummary> some) {
             return new Page(some, revision, more, forgottenRevision, forgottenMicros, epoch, clock, unwritten);
         }
 
@@ -145,10 +147,10 @@ sealed interface StoreMessage {
         }
 
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ListStreams list
                     && epoch != null
-                    && hasOnly(
+                    && allValid(
                             streams,
                             summary -> summary.isValid()
                                     && list.covers(summary.stream().topic()));
@@ -177,9 +179,9 @@ sealed interface StoreMessage {
             long tooEarly,
             @Nullable Removed removed) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof Read read
-                    && hasOnly(chunks, chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
+                    && allValid(chunks, chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
         }
     }
 
@@ -199,7 +201,7 @@ sealed interface StoreMessage {
      */
     record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof Confirm && synced != null && synced.isValid() && cause != null;
         }
     }
@@ -210,7 +212,7 @@ sealed interface StoreMessage {
     /** Answers {@link RaiseClock}. */
     record Clock(long micros) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof RaiseClock;
         }
     }
@@ -255,14 +257,14 @@ sealed interface StoreMessage {
         }
 
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ReadLog read
                     && (!more || upTo > read.afterStamp())
-                    && hasOnly(
+                    && allValid(
                             streams,
                             summary -> summary.isValid()
                                     && read.streams().covers(summary.stream().topic()))
-                    && hasOnly(
+                    && allValid(
                             marks,
                             mark -> mark.stream() >= 0
                                     && mark.stream() < streams.size()
@@ -276,19 +278,20 @@ sealed interface StoreMessage {
     record ReadMany(List<Read> reads) implements StoreMessage {
         @Override
         public boolean isValid() {
-            return hasOnly(reads, Read::isValid);
+            return allValid(reads, Read::isValid);
         }
     }
 
     /** Answers the first reads of a {@link ReadMany}. */
     record Contents(List<Content> contents) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ReadMany many
-                    && hasOnly(contents, content -> true)
+                    && allValid(contents, content -> true)
                     && contents.size() <= many.reads().size()
                     && IntStream.range(0, contents.size())
-                            .allMatch(i -> contents.get(i).answers(many.reads().get(i)));
+                            .allMatch(i -> contents.get(i)
+                                    .isValidResponseTo(many.reads().get(i)));
         }
     }
 
@@ -296,7 +299,7 @@ sealed interface StoreMessage {
     record FindStamps(List<Read> reads) implements StoreMessage {
         @Override
         public boolean isValid() {
-            return hasOnly(reads, Read::isValid);
+            return allValid(reads, Read::isValid);
         }
     }
 
@@ -304,18 +307,18 @@ sealed interface StoreMessage {
     record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {
         @Override
         public boolean isValid() {
-            return hasOnly(streams, StreamKey::isValid);
+            return allValid(streams, StreamKey::isValid);
         }
     }
 
     /** Answers {@link FindStamps} and {@link FindNumbers}, with 0 where there is no such message. */
     record Found(List<Long> values) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             int asked = request instanceof FindStamps stamps
                     ? stamps.reads().size()
                     : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
-            return hasOnly(values, value -> true) && values.size() == asked;
+            return allValid(values, value -> true) && values.size() == asked;
         }
     }
 
@@ -333,8 +336,8 @@ sealed interface StoreMessage {
      */
     record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
-            return request instanceof ListPurges && hasOnly(purges, Purge::isValid);
+        public boolean isValidResponseTo(StoreMessage request) {
+            return request instanceof ListPurges && allValid(purges, Purge::isValid);
         }
     }
 
@@ -342,7 +345,7 @@ sealed interface StoreMessage {
     record ApplyPurges(List<Purge> purges) implements StoreMessage {
         @Override
         public boolean isValid() {
-            return hasOnly(purges, Purge::isValid) && purges.size() <= BATCH_MAX;
+            return allValid(purges, Purge::isValid) && purges.size() <= BATCH_MAX;
         }
     }
 
@@ -355,7 +358,7 @@ sealed interface StoreMessage {
      */
     record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ApplyPurges && unmatched != null && refused != null;
         }
     }
@@ -373,11 +376,11 @@ sealed interface StoreMessage {
 
         @Override
         public boolean isValid() {
-            return isKey(topic)
+            return isTopicOrPattern(topic)
                     && key != null
                     && key.length() <= MessageKeys.KEY_LENGTH_MAX
                     && count > 0
-                    && isKey(node);
+                    && isTopicOrPattern(node);
         }
     }
 
@@ -411,7 +414,7 @@ sealed interface StoreMessage {
         }
 
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ClaimKey
                     && verdict != null
                     && detail != null
@@ -440,7 +443,7 @@ sealed interface StoreMessage {
     /** Answers any request, and stands in for a response that did not arrive. */
     record Failed(String cause) implements StoreMessage {
         @Override
-        public boolean answers(StoreMessage request) {
+        public boolean isValidResponseTo(StoreMessage request) {
             return cause != null;
         }
     }

@@ -32,7 +32,7 @@ final class StorePurges {
     }
 
     /** Encodes a key as a BLOB, because an encoded pattern starts with a null character, which SQLite does not support in text. */
-    private static byte[] encode(String key) {
+    private static byte[] encodeKey(String key) {
         return key.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -46,7 +46,7 @@ final class StorePurges {
     }
 
     private long stampOf(String key) throws SQLException {
-        return sql.number("SELECT stamp FROM purges WHERE key = ?", (Object) encode(key));
+        return sql.queryLong("SELECT stamp FROM purges WHERE key = ?", (Object) encodeKey(key));
     }
 
     /** Whether a purge is valid, and later than any known purge with the same key. */
@@ -73,7 +73,7 @@ final class StorePurges {
         TopicFilter pattern = TopicFilter.ofKey(purge.key());
         sql.update(
                 "REPLACE INTO purges VALUES (NULL, ?, ?, ?, ?, ?, ?)",
-                encode(purge.key()),
+                encodeKey(purge.key()),
                 pattern != null,
                 purge.stamp(),
                 purge.author(),
@@ -98,14 +98,14 @@ final class StorePurges {
     }
 
     /** Returns the keys that select no topic. A topic's row outlives its messages, so a repeated purge still matches. */
-    List<String> unmatched(List<Purge> purges) throws SQLException {
+    List<String> unmatchedKeys(List<Purge> purges) throws SQLException {
         List<String> unmatched = new ArrayList<>();
         List<String> topics = null;
         for (Purge purge : purges.stream().filter(Purge::isValid).toList()) {
             TopicFilter pattern = TopicFilter.ofKey(purge.key());
             boolean matches;
             if (pattern == null) {
-                matches = sql.number("SELECT count(*) FROM topics WHERE name = ?", purge.key()) > 0;
+                matches = sql.queryLong("SELECT count(*) FROM topics WHERE name = ?", purge.key()) > 0;
             } else {
                 topics = topics != null ? topics : sql.query("SELECT name FROM topics", row -> row.getString(1));
                 matches = topics.stream().anyMatch(pattern::matches);
@@ -118,7 +118,7 @@ final class StorePurges {
     }
 
     /** Applies the known purges to messages that have received an earlier stamp, from another store's mark or from a failed write. In the caller's transaction. */
-    void marked(long stream, String topic, long last, long stamp) throws SQLException {
+    void applyToMark(long stream, String topic, long last, long stamp) throws SQLException {
         boolean covered = stamp <= stampOf(topic)
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
                         .anyMatch(purge -> TopicFilter.selects(purge.key(), topic));
@@ -129,7 +129,7 @@ final class StorePurges {
 
     /** Marks the messages up to {@code last} as purged. The new revision notifies subscriptions, which could otherwise get the messages from other nodes' memory. */
     private void purgeUpTo(long stream, long last) throws SQLException {
-        if (last > sql.number("SELECT purged FROM streams WHERE id = ?", stream)) {
+        if (last > sql.queryLong("SELECT purged FROM streams WHERE id = ?", stream)) {
             long revision = clock.next();
             counters.raise("revision", revision);
             counters.add(StoreScrubber.UNSCRUBBED, 1);

@@ -22,16 +22,16 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     private final StoreHost host;
     private final TopicStore store;
-    private final BiConsumer<StreamKey, Runnable> admission;
+    private final BiConsumer<StreamKey, Runnable> writeGate;
     private final TopicFilter pattern;
     private @Nullable ChunkFeed feed;
     private long unsyncedBytes;
     private String lastFailure = "";
     private boolean hasLeftGroup;
 
-    /** @param admission runs each write, in order; see {@link ClockHandshake#submit} */
-    StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> admission, TopicFilter pattern) {
-        this.admission = admission;
+    /** @param writeGate runs each write, in order; see {@link ClockHandshake#submit} */
+    StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> writeGate, TopicFilter pattern) {
+        this.writeGate = writeGate;
         this.host = host;
         this.store = store;
         this.pattern = pattern;
@@ -45,7 +45,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
                     listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
                     WINDOW_BYTES,
                     this,
-                    this::closed);
+                    this::feedClosed);
         }
     }
 
@@ -57,7 +57,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     @Override
     public void received(StreamKey stream, Chunk chunk) {
         unsyncedBytes += chunk.bytes().length;
-        write(StoreUpdate.received(stream, chunk), synced -> {
+        write(StoreUpdate.ofChunk(stream, chunk), synced -> {
             unsyncedBytes -= chunk.bytes().length;
             if (feed != null) {
                 feed.grant();
@@ -67,40 +67,40 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     @Override
     public void jumped(StreamKey stream, long number, GapReason reason) {
-        reached(stream, number, false);
+        recordLastNumber(stream, number, false);
     }
 
     @Override
     public void ended(StreamKey stream, long last, EndCause cause) {
-        reached(stream, last, cause == EndCause.CLOSED);
+        recordLastNumber(stream, last, cause == EndCause.CLOSED);
     }
 
-    private void reached(StreamKey stream, long last, boolean closed) {
+    private void recordLastNumber(StreamKey stream, long last, boolean closed) {
         if (last > 0) {
-            write(StoreUpdate.reached(stream, last, closed), synced -> {});
+            write(StoreUpdate.ofLastNumber(stream, last, closed), synced -> {});
         }
     }
 
     private void write(StoreUpdate update, Consumer<Boolean> done) {
-        admission.accept(update.stream(), () -> store.write(List.of(update), done));
+        writeGate.accept(update.stream(), () -> store.write(List.of(update), done));
     }
 
     @Override
     public void interrupted() {
-        store.interrupted();
+        store.recordInterruption();
     }
 
     /** Messages beyond the age limit are rejected, because the store may have forgotten their stream and could not detect a replay. */
     @Override
     public OptionalLong oldestMicros(String topic) {
-        Duration age = host.settings().rule(host.settings().ruleOf(topic)).maxAge();
+        Duration age = host.settings().rule(host.settings().ruleNumberOf(topic)).maxAge();
         return OptionalLong.of(TimeUnit.MILLISECONDS.toMicros(
                 host.millis() - age.plus(host.permissions().clockSkew()).toMillis()));
     }
 
-    void closed(String reason, boolean failure) {
+    void feedClosed(String reason, boolean failure) {
         if (failure) {
-            store.interrupted();
+            store.recordInterruption();
         }
         feed = null;
         hasLeftGroup = !failure;

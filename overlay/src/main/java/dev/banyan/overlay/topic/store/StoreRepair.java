@@ -26,7 +26,7 @@ final class StoreRepair {
     /** The peer's key in the progress tables. It changes with the peer's listed topics, which restarts the copy. */
     private final KnownStore progressKey;
 
-    private @Nullable Runnable next = this::resume;
+    private @Nullable Runnable nextStep = this::startRound;
     private long pausedNanos;
     private long marksCopiedUpTo;
     private long storeId;
@@ -38,20 +38,20 @@ final class StoreRepair {
         this.store = store;
         this.client = client;
         this.peer = peer;
-        this.progressKey = peer.withId(peer.id() + host.listed().digestFor(peer.node()));
+        this.progressKey = peer.withId(peer.id() + host.listedStores().digestFor(peer.node()));
         this.pausedNanos = host.nanos() - INTERVAL.toNanos();
     }
 
     void tick() {
-        Runnable step = next;
+        Runnable step = nextStep;
         if (step != null && host.hasElapsed(INTERVAL, pausedNanos)) {
-            next = null;
+            nextStep = null;
             step.run();
         }
     }
 
-    private void pause(Runnable step) {
-        next = step;
+    private void continueAfterPause(Runnable step) {
+        nextStep = step;
         pausedNanos = host.nanos();
     }
 
@@ -61,26 +61,26 @@ final class StoreRepair {
         store.<Runnable>access(
                 database -> {
                     if (database.id() != id) {
-                        return () -> pause(this::resume);
+                        return () -> continueAfterPause(this::startRound);
                     }
                     T value = access.apply(database);
                     return () -> result.accept(value);
                 },
                 Runnable::run,
-                cause -> pause(this::resume));
+                cause -> continueAfterPause(this::startRound));
     }
 
-    private void resume() {
+    private void startRound() {
         storeId = store.id();
-        access(database -> database.marksCopiedFrom(progressKey), this::readLog);
+        access(database -> database.copiedStamp(progressKey), this::readLog);
     }
 
     /** Copies the peer's marks after a stamp. The request and the response also keep the two clocks in step. */
     private void readLog(long stamp) {
         long clock = store.clock().next();
-        client.ask(peer, new StoreMessage.ReadLog(listing(0), stamp, clock), response -> {
+        client.ask(peer, new StoreMessage.ReadLog(listRequest(0), stamp, clock), response -> {
             if (!(response instanceof StoreMessage.LogPage page)) {
-                pause(this::resume);
+                continueAfterPause(this::startRound);
             } else if (page.marks().isEmpty() && !page.more()) {
                 store.clock().observe(page.upTo());
                 logCopied(Math.min(clock, page.upTo()));
@@ -99,7 +99,7 @@ final class StoreRepair {
 
     private void logCopied(long clock) {
         marksCopiedUpTo = clock;
-        access(database -> database.copiedFrom(progressKey), this::list);
+        access(database -> database.copiedRevision(progressKey), this::listStreams);
     }
 
     /** Returns a stamp up to which this store has all marks that the peer has made. */
@@ -107,30 +107,31 @@ final class StoreRepair {
         return marksCopiedUpTo;
     }
 
-    private StoreMessage.ListStreams listing(long revision) {
-        return new StoreMessage.ListStreams(host.settings().keys(), revision, StoreMessage.ANY_TIME, Set.of(), true);
+    private StoreMessage.ListStreams listRequest(long revision) {
+        return new StoreMessage.ListStreams(
+                host.settings().patternKeys(), revision, StoreMessage.ANY_TIME, Set.of(), true);
     }
 
-    private void list(long revision) {
+    private void listStreams(long revision) {
         listedAfter = revision;
-        client.ask(peer, listing(revision), response -> {
+        client.ask(peer, listRequest(revision), response -> {
             if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
-                pause(this::resume);
+                continueAfterPause(this::startRound);
             } else if (page.more()) {
-                copy(page);
+                copyPage(page);
             } else {
                 // Live delivery will probably bring the newest messages during the pause.
-                pause(() -> copy(page));
+                continueAfterPause(() -> copyPage(page));
             }
         });
     }
 
-    private void copy(StoreMessage.Page page) {
+    private void copyPage(StoreMessage.Page page) {
         write(
                 page.streams().stream()
-                        .map(source -> StoreUpdate.copied(source, source.content()))
+                        .map(source -> StoreUpdate.ofPeerCopy(source, source.content()))
                         .toList(),
-                () -> access(database -> holes(database, page), holes -> fill(holes, page.revision())));
+                () -> access(database -> findHoles(database, page), holes -> fillHoles(holes, page.revision())));
     }
 
     private void write(List<StoreUpdate> updates, Runnable then) {
@@ -138,15 +139,15 @@ final class StoreRepair {
             if (synced) {
                 then.run();
             } else {
-                pause(this::resume);
+                continueAfterPause(this::startRound);
             }
         });
     }
 
-    private static Deque<Hole> holes(MessageDatabase database, StoreMessage.Page page) throws SQLException {
+    private static Deque<Hole> findHoles(MessageDatabase database, StoreMessage.Page page) throws SQLException {
         Deque<Hole> holes = new ArrayDeque<>();
         for (StreamSummary source : page.streams()) {
-            NumberRanges own = database.synced(source.stream());
+            NumberRanges own = database.syncedRanges(source.stream());
             for (NumberRanges.Range range : source.synced().ranges()) {
                 own.missing(range.from(), range.to())
                         .forEach(missing -> holes.add(new Hole(source, missing.from(), missing.to())));
@@ -155,10 +156,12 @@ final class StoreRepair {
         return holes;
     }
 
-    private void fill(Deque<Hole> holes, long revision) {
+    private void fillHoles(Deque<Hole> holes, long revision) {
         Hole hole = holes.poll();
         if (hole == null) {
-            access(database -> database.copied(progressKey, listedAfter, revision), copied -> resume());
+            access(
+                    database -> database.advanceCopiedRevision(progressKey, listedAfter, revision),
+                    copied -> startRound());
             return;
         }
         client.ask(
@@ -166,7 +169,7 @@ final class StoreRepair {
                 new StoreMessage.Read(hole.source().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME),
                 response -> {
                     if (!(response instanceof StoreMessage.Content content)) {
-                        pause(this::resume);
+                        continueAfterPause(this::startRound);
                         return;
                     }
                     List<Chunk> chunks = content.chunks();
@@ -176,7 +179,7 @@ final class StoreRepair {
                     if (reached < hole.to()) {
                         holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
                     }
-                    write(List.of(StoreUpdate.copied(hole.source(), chunks)), () -> fill(holes, revision));
+                    write(List.of(StoreUpdate.ofPeerCopy(hole.source(), chunks)), () -> fillHoles(holes, revision));
                 });
     }
 }

@@ -19,8 +19,8 @@ final class StoreSalvage implements AutoCloseable {
     private static final int STREAMS_MAX = 200_000;
 
     private final Sqlite sql;
-    private @Nullable Map<Long, StreamKey> indexed;
-    private long after;
+    private @Nullable Map<Long, StreamKey> keysFromIndex;
+    private long lastChunkId;
     private boolean ended;
 
     /** The streams whose last chunk is unread. Their ends are written last; otherwise all messages of a stream would get one stamp. */
@@ -29,24 +29,24 @@ final class StoreSalvage implements AutoCloseable {
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
 
     StoreSalvage(Path file) throws SQLException {
-        this.sql = Sqlite.damaged(file);
+        this.sql = Sqlite.openDamaged(file);
     }
 
     /** Returns the next chunks; an empty list at the end. */
-    List<StoreUpdate> next() {
+    List<StoreUpdate> nextBatch() {
         List<StoreUpdate> batch = new ArrayList<>();
         long bytes = 0;
         long step = 1;
         for (int failures = 0; !ended && bytes < BATCH_BYTES; ) {
             try {
-                List<StoredChunk> found =
-                        sql.query("SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1", StoredChunk::read, after);
+                List<StoredChunk> found = sql.query(
+                        "SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1", StoredChunk::read, lastChunkId);
                 ended = found.isEmpty();
                 for (StoredChunk stored : found) {
-                    after = Math.max(after + 1, stored.id());
-                    long purged = purgedOf(stored.stream());
+                    lastChunkId = Math.max(lastChunkId + 1, stored.id());
+                    long purged = lastPurged(stored.stream());
                     if (stored.intact() && stored.chunk().last() > purged) {
-                        update(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
+                        toUpdate(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
                                 .ifPresent(update -> {
                                     batch.add(update);
                                     readMarks(stored, update.stream());
@@ -58,8 +58,8 @@ final class StoreSalvage implements AutoCloseable {
                 step = 1;
             } catch (SQLException | RuntimeException unreadable) {
                 step = ++failures > SINGLE_STEPS_MAX ? 2 * step : 1;
-                after += step;
-                ended = after < 0;
+                lastChunkId += step;
+                ended = lastChunkId < 0;
             }
         }
         if (ended) {
@@ -80,7 +80,7 @@ final class StoreSalvage implements AutoCloseable {
         return purges;
     }
 
-    /** Returns the marks of the last result of {@link #next}. Without the marks, the salvaged messages would be ordered after later messages of other stores. */
+    /** Returns the marks of the last result of {@link #nextBatch}. Without the marks, the salvaged messages would be ordered after later messages of other stores. */
     List<UnwrittenUpdates.Arrival> takeMarks() {
         List<UnwrittenUpdates.Arrival> taken = List.copyOf(marks);
         marks.clear();
@@ -103,27 +103,27 @@ final class StoreSalvage implements AutoCloseable {
     }
 
     /** Returns a stream's last purged number. Purged messages may still be in the file, because deletion follows some time after the purge. */
-    private long purgedOf(long stream) {
+    private long lastPurged(long stream) {
         try {
-            return sql.number("SELECT purged FROM streams WHERE id = ?", stream);
+            return sql.queryLong("SELECT purged FROM streams WHERE id = ?", stream);
         } catch (SQLException unknown) {
             return 0;
         }
     }
 
-    private Optional<StoreUpdate> update(long stream, Chunk chunk) {
+    private Optional<StoreUpdate> toUpdate(long stream, Chunk chunk) {
         try {
-            return sql.first(
+            return sql.queryFirst(
                             "SELECT topic, node, life, number, last, closed FROM streams WHERE id = ?",
-                            row -> StoreUpdate.reached(StreamRow.readKey(row), row.getLong(5), row.getBoolean(6)),
+                            row -> StoreUpdate.ofLastNumber(StreamRow.readKey(row), row.getLong(5), row.getBoolean(6)),
                             stream)
-                    .map(end -> update(end, chunk));
+                    .map(end -> toUpdate(end, chunk));
         } catch (SQLException | RuntimeException unreadable) {
-            return Optional.ofNullable(index().get(stream)).map(key -> StoreUpdate.received(key, chunk));
+            return Optional.ofNullable(readKeyIndex().get(stream)).map(key -> StoreUpdate.ofChunk(key, chunk));
         }
     }
 
-    private StoreUpdate update(StoreUpdate end, Chunk chunk) {
+    private StoreUpdate toUpdate(StoreUpdate end, Chunk chunk) {
         boolean isLast = chunk.last() >= end.last();
         if (isLast) {
             unfinished.remove(end.stream());
@@ -134,10 +134,10 @@ final class StoreSalvage implements AutoCloseable {
     }
 
     /** Reads the keys of the streams from their unique index, which is a second copy if the table is unreadable. */
-    private Map<Long, StreamKey> index() {
-        if (indexed == null) {
+    private Map<Long, StreamKey> readKeyIndex() {
+        if (keysFromIndex == null) {
             Map<Long, StreamKey> keys = new HashMap<>();
-            indexed = keys;
+            keysFromIndex = keys;
             try {
                 sql.query(
                         "SELECT topic, node, life, number, id FROM streams ORDER BY 1, 2, 3, 4 LIMIT ?",
@@ -147,7 +147,7 @@ final class StoreSalvage implements AutoCloseable {
                 return keys;
             }
         }
-        return indexed;
+        return keysFromIndex;
     }
 
     @Override

@@ -122,7 +122,7 @@ final class StoreSchema {
 
     /** Whether the file is of an earlier release. Blocks. */
     static boolean isOutdated(Sqlite sql) throws SQLException {
-        long found = sql.number("PRAGMA user_version");
+        long found = sql.queryLong("PRAGMA user_version");
         return found > 0 && found < MIGRATIONS.size();
     }
 
@@ -137,21 +137,21 @@ final class StoreSchema {
      * @throws IOException if the file is of a later release
      */
     static void migrate(Sqlite sql) throws SQLException, IOException {
-        int found = (int) sql.number("PRAGMA user_version");
+        int found = (int) sql.queryLong("PRAGMA user_version");
         if (found < 0 || found >= MIGRATIONS.size()) {
             Encoding.checkVersion(found, MIGRATIONS.size());
-            sql.script(ADD_KEYS);
+            sql.executeScript(ADD_KEYS);
             return;
         }
         sql.transaction(() -> {
             for (String script : MIGRATIONS.subList(found, MIGRATIONS.size())) {
-                sql.script(script);
+                sql.executeScript(script);
             }
-            sql.script(ADD_KEYS);
+            sql.executeScript(ADD_KEYS);
             if (found == 0) {
                 assignId(sql);
             }
-            sql.script("PRAGMA user_version = " + MIGRATIONS.size());
+            sql.executeScript("PRAGMA user_version = " + MIGRATIONS.size());
         });
     }
 }

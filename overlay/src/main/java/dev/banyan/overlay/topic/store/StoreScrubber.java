@@ -21,16 +21,16 @@ final class StoreScrubber {
 
     private final Sqlite sql;
     private final StoreCounters counters;
-    private long truncatedDeletions = -1;
+    private long deletionsAtTruncate = -1;
     private long truncatedMillis;
-    private long passDeletions = -1;
-    private long passMillis;
+    private long deletionsAtPass = -1;
+    private long passStartMillis;
 
     /** The value of {@link #UNSCRUBBED} that the current pass accounts for. */
     private long passPurges;
 
     /** The page at which the current pass continues; 0 if there is no pass. */
-    private long page;
+    private long nextPage;
 
     StoreScrubber(Sqlite sql) {
         this.sql = sql;
@@ -48,40 +48,40 @@ final class StoreScrubber {
      * @param purgesDeleted whether no purged message is still stored
      */
     boolean step(long nowMillis, long deletions, boolean purgesDeleted) throws SQLException {
-        passMillis = passMillis == 0 ? nowMillis : passMillis;
+        passStartMillis = passStartMillis == 0 ? nowMillis : passStartMillis;
         long purges = purgesDeleted ? counters.get(UNSCRUBBED) : 0;
-        boolean expired = deletions != passDeletions && Math.abs(nowMillis - passMillis) >= PASS_INTERVAL_MILLIS;
-        if (purges > passPurges || (page == 0 && (purges > 0 || expired))) {
-            page = UnusedSpace.FIRST_PAGE;
+        boolean expired = deletions != deletionsAtPass && Math.abs(nowMillis - passStartMillis) >= PASS_INTERVAL_MILLIS;
+        if (purges > passPurges || (nextPage == 0 && (purges > 0 || expired))) {
+            nextPage = UnusedSpace.FIRST_MAP_PAGE;
             passPurges = purges;
-            passDeletions = deletions;
-            passMillis = nowMillis;
+            deletionsAtPass = deletions;
+            passStartMillis = nowMillis;
         }
-        if (page != 0) {
+        if (nextPage != 0) {
             continuePass();
-            return page != 0;
+            return nextPage != 0;
         }
         // Never shrink during a pass, because shrinking moves pages into the part of the file that the pass has
         // finished.
-        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.number("PRAGMA auto_vacuum") != 0) {
+        if (sql.queryLong("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.queryLong("PRAGMA auto_vacuum") != 0) {
             sql.shrink(SHRINK_BYTES);
             sql.checkpoint();
             return true;
         }
-        if (deletions != truncatedDeletions && Math.abs(nowMillis - truncatedMillis) >= TRUNCATE_INTERVAL_MILLIS) {
-            sql.truncateLog();
-            truncatedDeletions = deletions;
+        if (deletions != deletionsAtTruncate && Math.abs(nowMillis - truncatedMillis) >= TRUNCATE_INTERVAL_MILLIS) {
+            sql.truncateWal();
+            deletionsAtTruncate = deletions;
             truncatedMillis = nowMillis;
         }
         return false;
     }
 
     private void continuePass() throws SQLException {
-        page = UnusedSpace.clear(sql, page);
-        if (page == 0 && passPurges > 0) {
+        nextPage = UnusedSpace.clear(sql, nextPage);
+        if (nextPage == 0 && passPurges > 0) {
             // The checkpoint of this write also syncs the cleared pages.
             counters.add("scrubs", 1);
-            sql.truncateLog();
+            sql.truncateWal();
             if (counters.get(UNSCRUBBED) == passPurges) {
                 counters.set(UNSCRUBBED, 0);
             }

@@ -39,18 +39,18 @@ final class StoreSearch {
         this.context = context;
         this.request = request;
         this.done = done;
-        this.stores = context.catalog.of(request.stream().topic()).iterator();
+        this.stores = context.catalog.storesOf(request.stream().topic()).iterator();
         this.missingTo = request.to();
     }
 
-    void next() {
+    void askNextStore() {
         while (stores.hasNext()) {
             KnownStore store = stores.next();
             if (store.online()) {
                 context.client.ask(store, request, response -> received(store, response));
                 return;
             }
-            missed(store);
+            noteNoResponse(store);
         }
         Finding finding = removed.upTo() >= request.from()
                 ? new Finding(earliest, 0, Math.min(missingTo, removed.upTo()), Outlook.GONE)
@@ -58,7 +58,7 @@ final class StoreSearch {
         context.host.loop().execute(() -> done.accept(finding));
     }
 
-    private void missed(KnownStore store) {
+    private void noteNoResponse(KnownStore store) {
         if (context.isResponsive(store)) {
             outlook = Outlook.FAILING;
         } else if (context.isAwaited(store) && outlook != Outlook.FAILING) {
@@ -91,8 +91,8 @@ final class StoreSearch {
                 outlook = Outlook.IN_FLIGHT;
             }
         } else {
-            missed(store);
+            noteNoResponse(store);
         }
-        next();
+        askNextStore();
     }
 }

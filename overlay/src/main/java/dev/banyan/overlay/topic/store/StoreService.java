@@ -42,16 +42,16 @@ final class StoreService {
     /** Completes when {@link #stop} has closed the files. */
     final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    private final StateTable<KnownStore> table;
+    private final StateTable<KnownStore> announcements;
     private final StoreCalls calls;
     private final StoreClient client;
     private final @Nullable ClockHandshake handshake;
     private final @Nullable PurgeSync purgeSync;
     private final List<StoreRecorder> recorders = new ArrayList<>();
     private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
-    private final boolean knewNoStores;
+    private final boolean startedWithoutStores;
     private final long joinedNanos;
-    private Optional<KnownStore> self;
+    private Optional<KnownStore> announcement;
     private boolean ticking;
     private boolean stopped;
 
@@ -77,7 +77,7 @@ final class StoreService {
                 wiring.permissions(),
                 wiring.signatures());
 
-        this.table = wiring.tables().reserved(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
+        this.announcements = wiring.tables().reservedTable(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
         this.catalog = new StoreCatalog(host, files, joinedNanos);
         this.names = new DurableNames(host, files);
         this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
@@ -86,7 +86,7 @@ final class StoreService {
         // A node that has stopped storing announces this; otherwise the other nodes would wait for it.
         boolean advertises = store != null
                 || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
-        this.self = advertises
+        this.announcement = advertises
                 ? Optional.of(new KnownStore(
                         wiring.node(),
                         store == null ? 0 : announcedId(store, catalog, wiring.node()),
@@ -103,16 +103,16 @@ final class StoreService {
                 wiring.packets(),
                 address,
                 store == null ? null : store::serve,
-                new ResponseSignatures(host, () -> self, store == null ? null : store.clock()));
+                new ResponseSignatures(host, () -> announcement, store == null ? null : store.clock()));
         this.client = new VerifyingClient(host, wiring.verifier(), calls);
         this.context = new StoreContext(host, catalog, client, awaitsContact, this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
         this.lags = new MeasuredLags(host, names, survey::lag);
-        this.knewNoStores = catalog.all().isEmpty();
+        this.startedWithoutStores = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
-        catalog.online(self.stream().toList());
+        catalog.online(announcement.stream().toList());
     }
 
     /** Returns the store ID to announce. A store that cannot be opened keeps its last ID, because its messages may yet become readable. */
@@ -130,7 +130,7 @@ final class StoreService {
         BooleanSupplier isOnlyCopy = () -> host.settings().patterns().stream()
                 .anyMatch(pattern -> catalog.all().stream()
                         .noneMatch(other -> !other.node().equals(host.node())
-                                && host.listed().storesAllOf(other, new TopicFilter(pattern).key())));
+                                && host.listedStores().storesAllOf(other, new TopicFilter(pattern).key())));
         try {
             return TopicStore.open(host, volume, isOnlyCopy);
         } catch (LinkageError e) {
@@ -148,7 +148,7 @@ final class StoreService {
     }
 
     void start() {
-        table.onChange(change -> host.loop().execute(this::storesChanged));
+        announcements.onChange(change -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {
             if (store != null && handshake != null) {
                 store.onRecovery(() -> announceId(store.id()));
@@ -169,28 +169,28 @@ final class StoreService {
         });
     }
 
-    void returned(byte[] head) {
-        host.loop().execute(() -> calls.returned(head));
+    void packetReturned(byte[] head) {
+        host.loop().execute(() -> calls.packetReturned(head));
     }
 
     private void announce() {
-        self.ifPresent(own -> table.put(own).exceptionally(failure -> {
+        announcement.ifPresent(own -> announcements.put(own).exceptionally(failure -> {
             LOG.warn("cannot announce this node's store of durable topics: {}", failure.getMessage());
             return Done.getInstance();
         }));
     }
 
     /** Returns the encoded list of known stores for a child in the tree, which has sent its own list. */
-    CompletableFuture<byte[]> exchange(byte[] childStores, int bytesMax) {
+    CompletableFuture<byte[]> exchangeWithChild(byte[] childStores, int bytesMax) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     // A child's list can be stale, so only a node that has just started without a list accepts it.
-                    if (knewNoStores
+                    if (startedWithoutStores
                             && childStores.length > 0
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
                         learn("a child", childStores);
                     }
-                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::introduced);
+                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::storesListed);
                     return catalog.export(bytesMax);
                 },
                 host.loop());
@@ -200,7 +200,7 @@ final class StoreService {
         return CompletableFuture.runAsync(
                 () -> runGuarded(() -> {
                     List<KnownStore> known = learn(parent, stores);
-                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.introducedByParent(known));
+                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.storesListedByParent(known));
                 }),
                 host.loop());
     }
@@ -208,7 +208,7 @@ final class StoreService {
     private List<KnownStore> learn(String from, byte[] stores) {
         List<KnownStore> learned = List.of();
         try {
-            learned = catalog.learn(stores);
+            learned = catalog.importStores(stores);
         } catch (IOException e) {
             LOG.warn("ignoring the storing nodes that {} knows: {}", from, e.toString());
         }
@@ -219,12 +219,12 @@ final class StoreService {
     private void storesChanged() {
         if (!stopped) {
             catalog.online(Stream.concat(
-                            table.all().stream()
+                            announcements.all().stream()
                                     .filter(entry -> entry.alive()
                                             && entry.member()
                                                     .equals(entry.value().node()))
                                     .map(MemberValue::value),
-                            self.stream())
+                            announcement.stream())
                     .toList());
             Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
             context.storesChanged();
@@ -272,13 +272,13 @@ final class StoreService {
         repairs.keySet().retainAll(peers);
         peers.forEach(peer ->
                 repairs.computeIfAbsent(peer, any -> startRepair(own, peer)).tick());
-        own.copiedMarks(peerProgress());
+        own.setPeerProgress(peerProgress());
     }
 
     /** Announces a changed store ID. A subscription that reads a new database under the former ID would later report that store as lost. */
     private void announceId(long id) {
-        if (self.orElseThrow().id() != id) {
-            self = self.map(known -> known.withId(id));
+        if (announcement.orElseThrow().id() != id) {
+            announcement = announcement.map(known -> known.withId(id));
             storesChanged();
             announce();
         }
@@ -296,7 +296,7 @@ final class StoreService {
     private PeerProgress peerProgress() {
         // A node that has never met its group may not know its peers yet.
         long online = Long.MAX_VALUE;
-        long all = context.hasDiscovered(joinedNanos) ? Long.MAX_VALUE : 0;
+        long all = context.isDiscoveryOver(joinedNanos) ? Long.MAX_VALUE : 0;
         for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {
             if (!peer.node().equals(host.node())) {
                 StoreRepair repair = repairs.get(peer);

@@ -31,7 +31,7 @@ final class StoreSpace {
     /** The upper limit of that estimate, which is raised after a failure because streams with long names take more space. */
     private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
 
-    private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);
+    private static final Duration RECLAIM_RETRY_PAUSE = Duration.ofSeconds(10);
 
     private final StoreHost host;
     private final Path file;
@@ -48,11 +48,11 @@ final class StoreSpace {
         this.directory = Objects.requireNonNull(file.getParent());
         this.volume = volume;
         this.deleteDamagedCopy = deleteDamagedCopy;
-        this.reclaimFailedNanos = host.nanos() - RECLAIM_PAUSE.toNanos();
+        this.reclaimFailedNanos = host.nanos() - RECLAIM_RETRY_PAUSE.toNanos();
     }
 
     /** Fails unless a write fits, if necessary after the node has evicted other content from its disk. */
-    void admit(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
+    void requireSpace(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
         // Pages can be half empty.
         long bytes = 2
                 * StoreUpdate.chunksOf(updates).mapToLong(Chunk::accountedBytes).sum();
@@ -74,7 +74,7 @@ final class StoreSpace {
     }
 
     private boolean mayGrow(Sqlite sql, long bytes) throws SQLException {
-        StoreVolume.Room room = room();
+        StoreVolume.Space room = room();
         long onlyInLog = Math.max(0, sql.sizeBytes() - file.toFile().length());
         return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
     }
@@ -83,13 +83,13 @@ final class StoreSpace {
     void prepareMigration(Sqlite sql) throws SQLException {
         long added = MIGRATION_BASE_BYTES
                 + migrationRowBytes
-                        * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
+                        * sql.queryLong("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
         // The log of the migration is temporary, so it may use the reserve.
         long wanted = added + Math.max(headroomBytes(room()), added - room().reserveBytes());
         if (room().spareBytes() >= wanted) {
             return;
         }
-        sql.truncateLog();
+        sql.truncateWal();
         if (room().spareBytes() >= wanted || reclaim(wanted)) {
             return;
         }
@@ -115,7 +115,7 @@ final class StoreSpace {
             } else if (excess <= 0 || !expiry.evictUnmigrated(Math.min(excess, stepBytes()))) {
                 return;
             }
-            sql.truncateLog();
+            sql.truncateWal();
         }
     }
 
@@ -125,7 +125,7 @@ final class StoreSpace {
     }
 
     private boolean reclaim(long spareBytes) {
-        if (!host.hasElapsed(RECLAIM_PAUSE, reclaimFailedNanos)) {
+        if (!host.hasElapsed(RECLAIM_RETRY_PAUSE, reclaimFailedNanos)) {
             return false;
         }
         boolean enough = volume.reclaim(directory, spareBytes)
@@ -136,15 +136,15 @@ final class StoreSpace {
         return enough;
     }
 
-    private StoreVolume.Room room() {
-        return volume.room(directory);
+    private StoreVolume.Space room() {
+        return volume.spaceOf(directory);
     }
 
     private static long storedBytes(Sqlite sql) throws SQLException {
         return new StoreCounters(sql).get("bytes");
     }
 
-    private static long headroomBytes(StoreVolume.Room room) {
+    private static long headroomBytes(StoreVolume.Space room) {
         return Math.min(HEADROOM_BYTES_MAX, room.sizeBytes() / HEADROOM_DIVISOR);
     }
 

@@ -23,11 +23,11 @@ final class StoreThread implements Executor {
     }
 
     /** Queues a task that never runs between the steps of a long task, such as one that closes the database. */
-    void executeAlone(Runnable task) {
+    void executeExclusive(Runnable task) {
         serial.execute(task);
     }
 
-    /** Runs the tasks that are waiting now. Call from a task of {@link #executeAlone}, outside a transaction. */
+    /** Runs the tasks that are waiting now. Call from a task of {@link #executeExclusive}, outside a transaction. */
     void runPending() {
         for (int left = pending.size(); left > 0; left--) {
             runNext();

@@ -5,15 +5,15 @@ import java.util.stream.Stream;
 
 /** An addition to a store's copy of a stream. Updates are idempotent and commute. The components are those of {@link StreamSummary}. */
 record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean closed, long micros) {
-    static StoreUpdate received(StreamKey stream, Chunk chunk) {
+    static StoreUpdate ofChunk(StreamKey stream, Chunk chunk) {
         return new StoreUpdate(stream, List.of(chunk), chunk.last(), false, chunk.micros());
     }
 
-    static StoreUpdate reached(StreamKey stream, long last, boolean closed) {
+    static StoreUpdate ofLastNumber(StreamKey stream, long last, boolean closed) {
         return new StoreUpdate(stream, List.of(), last, closed, StreamSummary.UNKNOWN_TIME);
     }
 
-    static StoreUpdate copied(StreamSummary source, List<Chunk> chunks) {
+    static StoreUpdate ofPeerCopy(StreamSummary source, List<Chunk> chunks) {
         return new StoreUpdate(source.stream(), chunks, source.last(), source.closed(), source.micros());
     }
 

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 /** The file systems of a store and its backups, as the node's {@link DiskBudget} sees them. Blocks; any thread. */
 interface StoreVolume {
     /** The space on one file system. */
-    record Room(long sizeBytes, long freeBytes, long reserveBytes) {
+    record Space(long sizeBytes, long freeBytes, long reserveBytes) {
         /** For a file system that does not report its space. */
-        static final Room UNLIMITED = new Room(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0);
+        static final Space UNLIMITED = new Space(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0);
 
         /** The free space beyond the reserve; negative if less than the reserve is free. */
         long spareBytes() {
@@ -17,7 +17,7 @@ interface StoreVolume {
         }
     }
 
-    Room room(Path directory);
+    Space spaceOf(Path directory);
 
     /** Makes the {@link DiskBudget} evict content. Returns whether {@code spareBytes} are then free beyond the reserve. */
     default boolean reclaim(Path directory, long spareBytes) {
@@ -27,12 +27,13 @@ interface StoreVolume {
     static StoreVolume of(DiskBudget budget) {
         return new StoreVolume() {
             @Override
-            public Room room(Path directory) {
+            public Space spaceOf(Path directory) {
                 long size = directory.toFile().getTotalSpace();
                 return FreeSpace.of(directory.toFile()).stream()
-                        .mapToObj(free -> new Room(size, free, budget.settings().reserveOf(size)))
+                        .mapToObj(
+                                free -> new Space(size, free, budget.settings().reserveOf(size)))
                         .findAny()
-                        .orElse(Room.UNLIMITED);
+                        .orElse(Space.UNLIMITED);
             }
 
             @Override

@@ -36,13 +36,13 @@ final class StoreWriter {
      * @param delayed the stamps at which the messages of earlier, failed writes arrived; purges since then apply to those messages
      */
     void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
-        Collection<StreamBatch> batches = StreamBatch.group(updates, clock);
+        Collection<StreamBatch> batches = StreamBatch.groupByStream(updates, clock);
         sql.transaction(() -> {
             for (StreamBatch batch : batches) {
                 apply(batch, nowMillis);
             }
             for (UnwrittenUpdates.Arrival arrival : delayed) {
-                purges.marked(
+                purges.applyToMark(
                         findOrCreate(arrival.stream()).id(), arrival.stream().topic(), arrival.last(), arrival.stamp());
             }
             counters.raise("revision", clock.next());
@@ -65,7 +65,7 @@ final class StoreWriter {
                 key.publisher().life(),
                 key.publisher().number(),
                 StreamSummary.UNKNOWN_TIME,
-                settings.ruleOf(key.topic()));
+                settings.ruleNumberOf(key.topic()));
         return StreamRow.find(sql, key).orElseThrow();
     }
 
@@ -147,7 +147,7 @@ final class StoreWriter {
             if (mark.stamp() > 0 && mark.stamp() < clock.next()) {
                 long stream = findOrCreate(mark.stream()).id();
                 log.add(stream, mark.stream().topic(), mark.last(), mark.stamp());
-                purges.marked(stream, mark.stream().topic(), mark.last(), mark.stamp());
+                purges.applyToMark(stream, mark.stream().topic(), mark.last(), mark.stamp());
             }
         }
     }
@@ -166,7 +166,7 @@ final class StoreWriter {
             if (mark.last() >= row.expired()) {
                 log.add(row.id(), row.summary().stream().topic(), mark.last(), stamp);
             }
-            purges.marked(row.id(), row.summary().stream().topic(), mark.last(), stamp);
+            purges.applyToMark(row.id(), row.summary().stream().topic(), mark.last(), stamp);
         }
     }
 }

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * the other stores. One request per store is outstanding, and its response covers all messages.
  */
 public final class StoredAcks implements StoreContext.Activity {
-    private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
+    private record PendingRange(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
 
     /**
      * The results for a range of messages, which wait for the fence.
      *
      * @param stamp at least the stamp of the messages; 0 if they have no stamp
      */
-    private record Decided(long from, long to, long stamp, List<Runnable> results) {}
+    private record DecidedRange(long from, long to, long stamp, List<Runnable> results) {}
 
     /** The responses of one store since its last start. */
     private static final class Replica {
@@ -44,11 +44,11 @@ public final class StoredAcks implements StoreContext.Activity {
         @Nullable
         String failure;
 
-        boolean has(Waiting waiting) {
+        boolean has(PendingRange waiting) {
             return confirmed.synced().contains(waiting.from(), waiting.to());
         }
 
-        boolean refuses(Waiting waiting) {
+        boolean failedToWrite(PendingRange waiting) {
             return confirmed.failedUpTo() >= waiting.from()
                     && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
         }
@@ -56,31 +56,31 @@ public final class StoredAcks implements StoreContext.Activity {
 
     private final StoreContext context;
     private final StreamKey stream;
-    private final int required;
+    private final int requiredCopies;
     private final Duration timeout;
     private final Executor callbacks;
 
     /** Bounded by the publisher, which checks {@link #pending}. */
-    private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingRange> queue = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger pending = new AtomicInteger();
-    private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicBoolean wakeScheduled = new AtomicBoolean();
     private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
     /** The ranges whose outcome is known, but which wait for the fence. They still count as {@link #pending}. */
-    private final Deque<Decided> decided = new ArrayDeque<>();
+    private final Deque<DecidedRange> decided = new ArrayDeque<>();
 
     private final Runnable fenceResponded = this::advance;
 
     /** The stores whose stamps may be compared with those of this topic. */
-    private List<KnownStore> fenced = List.of();
+    private List<KnownStore> fencedStores = List.of();
 
     private boolean active;
     private @Nullable String stopReason;
 
-    StoredAcks(StoreContext context, StreamKey stream, int required, Duration timeout, Executor callbacks) {
+    StoredAcks(StoreContext context, StreamKey stream, int requiredCopies, Duration timeout, Executor callbacks) {
         this.context = context;
         this.stream = stream;
-        this.required = required;
+        this.requiredCopies = requiredCopies;
         this.timeout = timeout;
         this.callbacks = callbacks;
     }
@@ -96,8 +96,8 @@ public final class StoredAcks implements StoreContext.Activity {
     /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
     public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
         pending.incrementAndGet();
-        queue.add(new Waiting(from, to, sinceNanos, copies));
-        if (woken.compareAndSet(false, true)) {
+        queue.add(new PendingRange(from, to, sinceNanos, copies));
+        if (wakeScheduled.compareAndSet(false, true)) {
             context.host.loop().execute(this::wake);
         }
     }
@@ -116,7 +116,7 @@ public final class StoredAcks implements StoreContext.Activity {
     }
 
     private void wake() {
-        woken.set(false);
+        wakeScheduled.set(false);
         if (active) {
             advance();
         } else {
@@ -128,10 +128,10 @@ public final class StoredAcks implements StoreContext.Activity {
 
     @Override
     public void storesChanged() {
-        List<KnownStore> stores = context.catalog.of(stream.topic());
+        List<KnownStore> stores = context.catalog.storesOf(stream.topic());
         replicas.keySet().retainAll(stores);
         stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
-        fenced =
+        fencedStores =
                 context
                         .catalog
                         .sharingTopicsWith(stores.stream()
@@ -164,7 +164,7 @@ public final class StoredAcks implements StoreContext.Activity {
         List<Runnable> results = new ArrayList<>();
         long from = Long.MAX_VALUE;
         long to = 0;
-        while (!queue.isEmpty() && decide(queue.element(), results)) {
+        while (!queue.isEmpty() && tryDecide(queue.element(), results)) {
             from = Math.min(from, queue.element().from());
             to = queue.remove().to();
         }
@@ -173,7 +173,7 @@ public final class StoredAcks implements StoreContext.Activity {
                     .mapToLong(replica -> replica.confirmed.clock())
                     .max()
                     .orElse(0);
-            decided.add(new Decided(from, to, stamp, results));
+            decided.add(new DecidedRange(from, to, stamp, results));
         }
         while (!decided.isEmpty() && (stopReason != null || hasPassedFence(decided.element()))) {
             List<Runnable> released = decided.remove().results();
@@ -184,60 +184,60 @@ public final class StoredAcks implements StoreContext.Activity {
     }
 
     /** Whether the stores' clocks have passed the messages' stamp. Skips the stores that have the messages, whose clocks always have. */
-    private boolean hasPassedFence(Decided messages) {
+    private boolean hasPassedFence(DecidedRange messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());
         boolean passed = true;
-        for (KnownStore store : fenced) {
+        for (KnownStore store : fencedStores) {
             Replica replica = replicas.get(store);
             if (replica == null || !replica.confirmed.synced().contains(messages.from(), messages.to())) {
-                passed &= context.fence.hasPassed(store, messages.stamp(), newest, fenceResponded);
+                passed &= context.fence.tryPass(store, messages.stamp(), newest, fenceResponded);
             }
         }
         return passed;
     }
 
-    private boolean decide(Waiting waiting, List<Runnable> results) {
+    private boolean tryDecide(PendingRange waiting, List<Runnable> results) {
         int having = 0;
         int refusing = 0;
         for (Replica replica : replicas.values()) {
             having += replica.has(waiting) ? 1 : 0;
-            refusing += replica.refuses(waiting) ? 1 : 0;
+            refusing += replica.failedToWrite(waiting) ? 1 : 0;
         }
         int copies = having;
-        if (copies >= required) {
+        if (copies >= requiredCopies) {
             results.add(() -> waiting.copies().complete(copies));
             return true;
         }
-        boolean cannotSucceed = replicas.size() < required
-                ? context.hasDiscovered(waiting.sinceNanos())
-                : replicas.size() - refusing < required;
+        boolean cannotSucceed = replicas.size() < requiredCopies
+                ? context.isDiscoveryOver(waiting.sinceNanos())
+                : replicas.size() - refusing < requiredCopies;
         if (stopReason == null && !cannotSucceed && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
             return false;
         }
         String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
-                + " is stored on " + copies + " of the " + required + " required nodes: " + cause(waiting)
+                + " is stored on " + copies + " of the " + requiredCopies + " required nodes: " + failureCause(waiting)
                 + "; subscribers may still receive it";
         results.add(() -> waiting.copies().completeExceptionally(new OverlayException(text)));
         return true;
     }
 
-    private String cause(Waiting waiting) {
+    private String failureCause(PendingRange waiting) {
         if (stopReason != null) {
             return stopReason;
         }
-        if (replicas.size() < required) {
+        if (replicas.size() < requiredCopies) {
             return (replicas.isEmpty()
                             ? "no node stores the topic"
                             : "the topic is stored only by "
                                     + replicas.keySet().stream()
                                             .map(KnownStore::node)
                                             .collect(Collectors.joining(", ")))
-                    + " (" + context.settingsOf(stream.topic()) + ")" + context.unlistedStoresOf(stream.topic());
+                    + " (" + context.settingNamesFor(stream.topic()) + ")" + context.unlistedStoresHint(stream.topic());
         }
         List<String> causes = new ArrayList<>();
         replicas.forEach((store, replica) -> {
-            if (replica.refuses(waiting)) {
+            if (replica.failedToWrite(waiting)) {
                 causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
             } else if (!store.online()) {
                 causes.add(store.node() + " is offline");
@@ -254,7 +254,7 @@ public final class StoredAcks implements StoreContext.Activity {
             return;
         }
         queue.stream()
-                .filter(waiting -> !replica.has(waiting) && !replica.refuses(waiting))
+                .filter(waiting -> !replica.has(waiting) && !replica.failedToWrite(waiting))
                 .findFirst()
                 .ifPresent(waiting -> {
                     replica.asked = true;

@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
 /** A subscription to stored topics. It finds the stores, claims its durable name, determines its start, and runs a {@link StreamMerger}. */
 public final class StoredSubscription implements IncomingStreams {
     /** How long to wait for a durable name that is in use, because a cancelled subscription releases the name only when its listener returns. */
-    private static final Duration HANDOVER = Duration.ofSeconds(2);
+    private static final Duration NAME_RELEASE_WAIT = Duration.ofSeconds(2);
 
     private final StoreContext context;
     private final DurableNames names;
     private final ReplayRequest request;
     private final long openedNanos;
-    private final Events events = new Events();
+    private final Lifecycle lifecycle = new Lifecycle();
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private volatile @Nullable String initialCursor;
     private @Nullable ReadPosition position;
-    private @Nullable StartBaseline baseline;
+    private @Nullable BacklogSkipper skipper;
     private @Nullable StreamMerger merger;
     private @Nullable ChunkFeed feed;
     private long grantedBytes;
@@ -46,30 +46,30 @@ public final class StoredSubscription implements IncomingStreams {
         this.names = names;
         this.request = request;
         this.openedNanos = context.host.nanos();
-        context.start(events);
+        context.start(lifecycle);
     }
 
-    private void later(Runnable task) {
+    private void onLoop(Runnable task) {
         context.host.loop().execute(task);
     }
 
     private void tryToOpen() {
-        List<KnownStore> stores = context.catalog.of(request.key());
+        List<KnownStore> stores = context.catalog.storesOf(request.key());
         if (request.needsStore() && stores.isEmpty()) {
-            if (context.hasDiscovered(openedNanos)) {
+            if (context.isDiscoveryOver(openedNanos)) {
                 close(
                         "no node stores it, which a durable name and the start 'last' require; add it to "
-                                + context.settingsOf(request.key()) + " on some node"
-                                + context.unlistedStoresOf(request.key()),
+                                + context.settingNamesFor(request.key()) + " on some node"
+                                + context.unlistedStoresHint(request.key()),
                         true);
             }
             return;
         }
-        if (!hasDeadLetterStore()) {
+        if (!checkDeadLetterTopic()) {
             return;
         }
         Optional<String> name = request.options().durableName();
-        if (name.filter(names::isInUse).isPresent() && !context.host.hasElapsed(HANDOVER, openedNanos)) {
+        if (name.filter(names::isInUse).isPresent() && !context.host.hasElapsed(NAME_RELEASE_WAIT, openedNanos)) {
             return;
         }
         Optional<ReadPosition> saved;
@@ -89,29 +89,29 @@ public final class StoredSubscription implements IncomingStreams {
             // If a store has all the topics, live delivery can start at the latest message, which saves a lookup for
             // each retained stream.
             boolean covered = context.catalog.isFullyStored(request.key());
-            ReplayCursor.now(
+            ReplayCursor.fetchCurrent(
                     context,
                     request.key(),
                     now -> runFrom(
                             opened,
-                            now.map(cursor.get()::atMost).orElse(cursor.get()),
+                            now.map(cursor.get()::resetIfAfter).orElse(cursor.get()),
                             covered ? StartAt.LATEST : request.start()));
         } else if (request.needsInitialCursor()) {
-            ReplayCursor.now(
+            ReplayCursor.fetchCurrent(
                     context,
                     request.key(),
                     found -> found.ifPresentOrElse(
                             now -> runFrom(opened, now, StartAt.LATEST),
                             () -> close("no store of the topic responds", true)));
         } else if (request.start().isLatest()) {
-            baseline = new StartBaseline(context, opened, request.options().startsWithLast(), () -> create(opened));
+            skipper = new BacklogSkipper(context, opened, request.options().startsWithLast(), () -> saveAndRun(opened));
         } else {
-            create(opened);
+            saveAndRun(opened);
         }
     }
 
     /** Returns whether opening may proceed. Closes the subscription if its dead letters would be lost, or delivered to it again. */
-    private boolean hasDeadLetterStore() {
+    private boolean checkDeadLetterTopic() {
         String topic = request.options()
                 .deliveryLimit()
                 .map(DeliveryLimit::deadLetterTopic)
@@ -120,16 +120,16 @@ public final class StoredSubscription implements IncomingStreams {
             return true;
         }
         try {
-            StreamId.checkedTopic(topic);
+            StreamId.requireValidTopic(topic);
         } catch (IllegalArgumentException e) {
             close("its dead-letter topic is invalid: " + e.getMessage() + "; choose another name", true);
             return false;
         }
         if (TopicFilter.selects(request.key(), topic)) {
             close("it includes its dead-letter topic " + topic + "; choose a topic outside the subscription", true);
-        } else if (!context.catalog.of(topic).isEmpty()) {
+        } else if (!context.catalog.storesOf(topic).isEmpty()) {
             return true;
-        } else if (context.hasDiscovered(openedNanos)) {
+        } else if (context.isDiscoveryOver(openedNanos)) {
             close(
                     "no node stores its dead-letter topic " + topic + "; add it to banyan.topic.durable on some node",
                     true);
@@ -150,7 +150,7 @@ public final class StoredSubscription implements IncomingStreams {
     private void runFrom(ReadPosition opened, ReplayCursor cursor, StartAt start) {
         ReadPosition from = opened.after(cursor);
         position = from;
-        initialCursor = cursor.text();
+        initialCursor = cursor.encode();
         run(from, start);
     }
 
@@ -160,8 +160,8 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     /** Starts from a new position. With a durable name, the position is saved first, so that a crash cannot move the start. */
-    private void create(ReadPosition created) {
-        baseline = null;
+    private void saveAndRun(ReadPosition created) {
+        skipper = null;
         request.options()
                 .durableName()
                 .ifPresentOrElse(
@@ -174,7 +174,7 @@ public final class StoredSubscription implements IncomingStreams {
         if (closed) {
             return;
         }
-        StreamMerger running = new StreamMerger(context, from, request, start, this::advanced);
+        StreamMerger running = new StreamMerger(context, from, request, start, this::mergerAdvanced);
         merger = running;
         feed = new ChunkFeed(
                 context.host,
@@ -194,7 +194,7 @@ public final class StoredSubscription implements IncomingStreams {
         }
     }
 
-    private void advanced() {
+    private void mergerAdvanced() {
         if (merger == null || feed == null) {
             return;
         }
@@ -214,8 +214,8 @@ public final class StoredSubscription implements IncomingStreams {
             return;
         }
         closed = true;
-        context.remove(events);
-        Optional.ofNullable(baseline).ifPresent(StartBaseline::cancel);
+        context.remove(lifecycle);
+        Optional.ofNullable(skipper).ifPresent(BacklogSkipper::cancel);
         Optional.ofNullable(feed).ifPresent(ChunkFeed::cancel);
         if (merger != null) {
             merger.cancel();
@@ -229,7 +229,7 @@ public final class StoredSubscription implements IncomingStreams {
 
     @Override
     public void grant(long bytes) {
-        later(() -> {
+        onLoop(() -> {
             grantedBytes = Math.max(grantedBytes, bytes);
             if (merger != null) {
                 merger.grant(bytes);
@@ -248,7 +248,7 @@ public final class StoredSubscription implements IncomingStreams {
      */
     public CompletableFuture<Void> release() {
         if (releasing.compareAndSet(false, true)) {
-            later(() -> {
+            onLoop(() -> {
                 close("it was cancelled", false);
                 request.options()
                         .durableName()
@@ -261,7 +261,7 @@ public final class StoredSubscription implements IncomingStreams {
 
     @Override
     public void drain() {
-        later(() -> {
+        onLoop(() -> {
             draining = true;
             if (feed == null) {
                 close("it was drained", false);
@@ -274,26 +274,26 @@ public final class StoredSubscription implements IncomingStreams {
     /** Records that a delivery, and the earlier ones of its publisher, have been processed. Any thread. */
     public void acknowledge(Delivery<?> delivery) {
         if (delivery.marksInterruption()) {
-            change(changed -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
+            updatePosition(changed -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
         } else if (delivery instanceof Delivery.Message<?> message) {
-            mark(message.publisher(), bookmark -> bookmark.acknowledge(message.number()));
+            updateBookmark(message.publisher(), bookmark -> bookmark.acknowledge(message.number()));
         } else if (delivery instanceof Delivery.Gap<?> gap) {
-            mark(gap.publisher(), bookmark -> bookmark.acknowledge(gap.to()));
+            updateBookmark(gap.publisher(), bookmark -> bookmark.acknowledge(gap.to()));
         }
     }
 
     /** Records that a message was addressed to other members. Any thread. */
     public void skipped(PublisherId publisher, long number) {
-        mark(publisher, bookmark -> bookmark.skip(number, number));
+        updateBookmark(publisher, bookmark -> bookmark.skip(number, number));
     }
 
-    private void mark(PublisherId publisher, Consumer<Bookmark> change) {
-        change(changed -> Optional.ofNullable(changed.find(publisher)).ifPresent(change));
+    private void updateBookmark(PublisherId publisher, Consumer<Bookmark> change) {
+        updatePosition(changed -> Optional.ofNullable(changed.find(publisher)).ifPresent(change));
     }
 
-    private void change(Consumer<ReadPosition> change) {
+    private void updatePosition(Consumer<ReadPosition> change) {
         if (request.options().durableName().isPresent()) {
-            later(() -> {
+            onLoop(() -> {
                 if (position != null) {
                     change.accept(position);
                     position.dirty = true;
@@ -302,19 +302,19 @@ public final class StoredSubscription implements IncomingStreams {
         }
     }
 
-    private final class Events implements StoreContext.Activity {
+    private final class Lifecycle implements StoreContext.Activity {
         @Override
         public void tick() {
             if (position == null && !closed) {
                 tryToOpen();
             }
-            Optional.ofNullable(baseline).ifPresent(StartBaseline::advance);
+            Optional.ofNullable(skipper).ifPresent(BacklogSkipper::advance);
             Optional.ofNullable(merger).ifPresent(StreamMerger::tick);
         }
 
         @Override
         public void storesChanged() {
-            Optional.ofNullable(baseline).ifPresent(StartBaseline::storesChanged);
+            Optional.ofNullable(skipper).ifPresent(BacklogSkipper::storesChanged);
             Optional.ofNullable(merger).ifPresent(StreamMerger::storesChanged);
             tick();
         }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 record StreamBatch(StreamKey stream, List<StoreUpdate> updates, NavigableMap<Long, Long> stamps) {
 
-    static Collection<StreamBatch> group(List<StoreUpdate> updates, StoreClock clock) {
+    static Collection<StreamBatch> groupByStream(List<StoreUpdate> updates, StoreClock clock) {
         Map<StreamKey, StreamBatch> batches = new LinkedHashMap<>();
         StreamKey previous = null;
         for (StoreUpdate update : updates) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFeed.Receiver {
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** If more streams than this wait for a turn, new live streams are ignored until a listing finds them, and the listing pauses. */
     private static final int BACKLOG_MAX = 4096;
@@ -34,7 +34,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private static final int TURNS_MAX = 65_536;
 
     /** On restricted topics, this many closed streams keep their bookmarks, because their ends are not signed. */
-    private static final int CLOSED_KEPT = 1024;
+    private static final int CLOSED_BOOKMARKS_KEPT = 1024;
 
     /** The end of a stream as a relay has stated it. */
     private record ClaimedEnd(long last, long sinceNanos) {}
@@ -45,16 +45,16 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private final MergedStream.Output output;
     private final StoreListing listing;
     private final TurnQueue turns;
-    private final LogReader log;
+    private final LogReader logReader;
     private final LossNotices notices;
     private final CursorIssuer cursors;
-    private final Runnable advanced;
+    private final Runnable onAdvanced;
 
     /** Each stream has a bookmark, so the limit on bookmarks bounds this table and the sets below. */
     private final Map<PublisherId, MergedStream> streams = new LinkedHashMap<>();
 
     /** The streams with messages that have no turn. */
-    private final Set<MergedStream> waiting = new LinkedHashSet<>();
+    private final Set<MergedStream> unqueued = new LinkedHashSet<>();
 
     /** The streams with listed messages that have not been delivered. */
     private final Set<MergedStream> behindListing = new LinkedHashSet<>();
@@ -76,18 +76,19 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private boolean cancelled;
 
     /** @param start where to start in the streams that exist already and have no bookmark */
-    StreamMerger(StoreContext context, ReadPosition position, ReplayRequest request, StartAt start, Runnable advanced) {
+    StreamMerger(
+            StoreContext context, ReadPosition position, ReplayRequest request, StartAt start, Runnable onAdvanced) {
         this.context = context;
         this.position = position;
         this.request = request;
         this.start = start;
         position.isRestricted = context.host::restricts;
-        this.advanced = advanced;
+        this.onAdvanced = onAdvanced;
         this.output = new MergedStream.Output(
                 request.listener(), position, request.options().durableName().isEmpty());
         this.listing = new StoreListing(context, position, true, this);
-        this.turns = new TurnQueue(context, output, this::placed, this::advance);
-        this.log = new LogReader(context, position, turns, this);
+        this.turns = new TurnQueue(context, output, this::queued, this::advance);
+        this.logReader = new LogReader(context, position, turns, this);
         this.notices = new LossNotices(context, output);
         this.cursors = new CursorIssuer(context, position, request);
         this.openedNanos = context.host.nanos();
@@ -95,7 +96,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                 context.host.millis() - context.host.permissions().clockSkew().toMillis());
         this.retriedNanos = openedNanos;
         if (position.owesNotice) {
-            notices.send();
+            notices.report();
         }
         position.bookmarks().stream()
                 .filter(bookmark -> bookmark.done < bookmark.known)
@@ -106,51 +107,51 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         PublisherId publisher = bookmark.stream.publisher();
         return streams.computeIfAbsent(publisher, any -> {
             MergedStream stream = new MergedStream(bookmark, output);
-            findStores(stream);
-            if (isNew && position.floorStamp > 0 && !position.hasStart(publisher)) {
-                if (stream.stored) {
-                    log.locate(stream);
+            refreshStoreFlags(stream);
+            if (isNew && position.skipUpToStamp > 0 && !position.hasStart(publisher)) {
+                if (stream.hasStore) {
+                    logReader.requestSkip(stream);
                 } else {
-                    bookmark.early = position.unstoredSinceMicros != StoreMessage.ANY_TIME;
+                    bookmark.beforeStartTime = position.unstoredSinceMicros != StoreMessage.ANY_TIME;
                 }
             }
             return stream;
         });
     }
 
-    private void findStores(MergedStream stream) {
-        List<KnownStore> stores = context.catalog.of(stream.bookmark.stream.topic());
-        stream.stored = !stores.isEmpty();
+    private void refreshStoreFlags(MergedStream stream) {
+        List<KnownStore> stores = context.catalog.storesOf(stream.bookmark.stream.topic());
+        stream.hasStore = !stores.isEmpty();
         stream.storeOnline = stores.stream().anyMatch(KnownStore::online);
     }
 
     private void expectListed(MergedStream stream, long last) {
-        stream.listed = Math.max(stream.listed, last);
-        if (stream.listed > stream.sent) {
+        stream.listedUpTo = Math.max(stream.listedUpTo, last);
+        if (stream.listedUpTo > stream.sent) {
             behindListing.add(stream);
         }
-        if (stream.listed >= stream.firstUnqueued()) {
-            waiting.add(stream);
-            log.seek(stream);
-            catchUp();
+        if (stream.listedUpTo >= stream.firstUnqueued()) {
+            unqueued.add(stream);
+            logReader.requestRewind(stream);
+            fallBackToLog();
         } else {
-            placed(stream);
+            queued(stream);
         }
     }
 
     private boolean isLive() {
-        return !firstPass && log.isCaughtUp();
+        return !firstPass && logReader.isCaughtUp();
     }
 
     /** Returns to the stored order for all undelivered messages, because live delivery has missed something. */
-    private void catchUp() {
-        if (log.isCaughtUp()) {
+    private void fallBackToLog() {
+        if (logReader.isCaughtUp()) {
             for (MergedStream stream : turns.withdrawLive()) {
-                waiting.add(stream);
-                log.seek(stream);
+                unqueued.add(stream);
+                logReader.requestRewind(stream);
             }
         }
-        log.restart();
+        logReader.restart();
     }
 
     void noticeAcknowledged() {
@@ -162,16 +163,16 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     public void ready() {
         output.listener.ready();
         liveReady = true;
-        listing.relist();
-        listing.hurry();
+        listing.invalidate();
+        listing.requestPassNow();
         listingEnabled = true;
         advance();
     }
 
     /** See {@link ReadPosition#excludes}. Reports the loss of a restricted stream. */
     private boolean excludes(StreamKey key) {
-        if (position.noteDisplaced(key)) {
-            notices.send();
+        if (position.noteConflict(key)) {
+            notices.report();
         }
         return position.excludes(key);
     }
@@ -185,19 +186,19 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         if (excludes(key)) {
             return;
         }
-        boolean stored = !context.catalog.of(key.topic()).isEmpty();
+        boolean stored = !context.catalog.storesOf(key.topic()).isEmpty();
         Bookmark known = position.find(key.publisher());
         boolean isNew = known == null;
-        if (isNew && stored && !output.acknowledges && waiting.size() > BACKLOG_MAX) {
-            listing.hurry();
+        if (isNew && stored && !output.autoAcknowledges && unqueued.size() > BACKLOG_MAX) {
+            listing.requestPassNow();
             return;
         }
-        long before = fromNumber == LiveEffect.StreamStarted.GO_ON ? 0 : fromNumber - 1;
+        long before = fromNumber == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED ? 0 : fromNumber - 1;
         boolean byNumber = !start.isLatest() && start.number() > 1;
         MergedStream stream =
                 stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0), isNew);
         stream.live = true;
-        stream.lost = false;
+        stream.publisherLost = false;
         if (isNew && !cursors.isResumed()) {
             stream.optionalUpTo = before;
         }
@@ -208,7 +209,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         update(key, stream -> {
             stream.bookmark.known = Math.max(stream.bookmark.known, number);
             stream.gapReason = reason;
-            awaitTurn(stream);
+            queueOrDefer(stream);
         });
     }
 
@@ -219,45 +220,45 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             stream.add(
                     chunk,
                     request.policy() == SlowPolicy.BLOCK
-                            || !stream.stored
+                            || !stream.hasStore
                             || (!stream.storeOnline && stream.holeEnd() <= stream.sent));
             if (!firstPass && start.isLatest() && chunk.first() == 1) {
-                log.forgoLocating(stream);
+                logReader.cancelSkip(stream);
             }
-            boolean isNext = chunk.first() <= stream.firstUnqueued() && !log.isLocating(stream);
-            if (stream.stored && isLive() && isNext && turns.size() < TURNS_MAX) {
+            boolean isNext = chunk.first() <= stream.firstUnqueued() && !logReader.isSkipPending(stream);
+            if (stream.hasStore && isLive() && isNext && turns.size() < TURNS_MAX) {
                 turns.add(stream, chunk.last(), true);
             } else {
-                awaitTurn(stream);
+                queueOrDefer(stream);
             }
-            if (stream.stored) {
-                renewPosition(stream);
+            if (stream.hasStore) {
+                requestListing(stream);
             }
         });
         MergedStream stream = find(key);
         if (stream != null && stream.shrinkTo(request.bufferBytes()) && isLive()) {
-            catchUp();
+            fallBackToLog();
             advance();
         }
     }
 
     /** Requests a listing after live messages, because only a listing advances the position's revisions and the cursor. */
-    private void renewPosition(MergedStream stream) {
-        listing.later();
-        if (cursors.needsRenewalAfter(stream)) {
-            listing.hurry();
+    private void requestListing(MergedStream stream) {
+        listing.requestPassLater();
+        if (cursors.noteLiveMessage(stream)) {
+            listing.requestPassNow();
         }
     }
 
-    private void awaitTurn(MergedStream stream) {
+    private void queueOrDefer(MergedStream stream) {
         if (!stream.needsTurn()) {
-            placed(stream);
-        } else if (!stream.stored && turns.size() < TURNS_MAX) {
+            queued(stream);
+        } else if (!stream.hasStore && turns.size() < TURNS_MAX) {
             turns.add(stream, stream.bookmark.known, false);
         } else {
-            waiting.add(stream);
+            unqueued.add(stream);
             if (isLive()) {
-                catchUp();
+                fallBackToLog();
             }
         }
     }
@@ -266,16 +267,16 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     public void ended(StreamKey key, long last, EndCause cause) {
         update(key, stream -> {
             stream.live = false;
-            stream.lost = cause == EndCause.LOST;
+            stream.publisherLost = cause == EndCause.LOST;
             stream.bookmark.closed |= cause == EndCause.CLOSED;
-            if (!stream.stored && stream.bookmark.early) {
-                turns.repeat(stream);
+            if (!stream.hasStore && stream.bookmark.beforeStartTime) {
+                turns.requeue(stream);
             }
-            if (stream.stored && stream.lost) {
+            if (stream.hasStore && stream.publisherLost) {
                 // A store may have received more of the stream.
-                listing.hurry();
+                listing.requestPassNow();
             }
-            placed(stream);
+            queued(stream);
         });
     }
 
@@ -294,25 +295,25 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     @Override
     public void interrupted() {
-        listing.hurry();
-        catchUp();
+        listing.requestPassNow();
+        fallBackToLog();
         if (notices.liveInterrupted()) {
             allListed = false;
-            listing.relist();
+            listing.invalidate();
         }
     }
 
     /** The stores may have the messages that live delivery has dropped. */
     @Override
     public void dropped() {
-        listing.hurry();
+        listing.requestPassNow();
     }
 
     /** Reports an interruption only if the stores do not list the messages either. With a durable name, every interruption is deferred like this. */
     @Override
     public void mayHaveMissed(StreamKey key, long last) {
-        boolean isStored = !context.catalog.of(key.topic()).isEmpty();
-        if (isStored && output.acknowledges && !draining && claimedEnds.size() < BACKLOG_MAX) {
+        boolean isStored = !context.catalog.storesOf(key.topic()).isEmpty();
+        if (isStored && output.autoAcknowledges && !draining && claimedEnds.size() < BACKLOG_MAX) {
             claimedEnds.merge(
                     key,
                     new ClaimedEnd(last, context.host.nanos()),
@@ -334,7 +335,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             claimedEnds.clear();
             interrupted();
         } else if (!claimedEnds.isEmpty()) {
-            listing.hurry();
+            listing.requestPassNow();
         }
     }
 
@@ -346,13 +347,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** Rejects old live messages of stored topics, because only the stores can tell whether they are replayed. Any thread. */
     @Override
     public OptionalLong oldestMicros(String topic) {
-        return context.catalog.of(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
+        return context.catalog.storesOf(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
     }
 
     @Override
-    public void listed(List<StreamSummary> summaries, boolean forgotten) {
-        if (forgotten && !isEarliest()) {
-            notices.send();
+    public void pageReceived(List<StreamSummary> summaries, boolean forgotten) {
+        if (forgotten && !isFirstPassFromEarliest()) {
+            notices.report();
         }
         for (StreamSummary summary : summaries) {
             MergedStream stream = streamOf(summary);
@@ -363,13 +364,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    private boolean isEarliest() {
+    private boolean isFirstPassFromEarliest() {
         return firstPass && start.equals(StartAt.EARLIEST);
     }
 
     private @Nullable MergedStream streamOf(StreamSummary summary) {
         boolean isNew = position.find(summary.stream().publisher()) == null;
-        Bookmark bookmark = excludes(summary.stream()) ? null : position.listed(summary, unwanted(summary));
+        Bookmark bookmark = excludes(summary.stream()) ? null : position.recordListed(summary, lastUnwanted(summary));
         if (bookmark == null) {
             return null;
         }
@@ -377,11 +378,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         Removed removed = summary.removed();
         if (removed != null) {
             // A subscription that follows a topic live gets every message, however few the stores keep.
-            stream.remove(firstPass && !start.isLatest() ? removed : new Removed(removed.purged(), 0));
+            stream.applyRemoved(firstPass && !start.isLatest() ? removed : new Removed(removed.purged(), 0));
         }
-        if (isNew && isEarliest()) {
+        if (isNew && isFirstPassFromEarliest()) {
             stream.optionalUpTo = summary.last();
-        } else if (removed != null && isEarliest() && stream.sent == 0) {
+        } else if (removed != null && isFirstPassFromEarliest() && stream.sent == 0) {
             stream.optionalUpTo = Math.max(stream.optionalUpTo, removed.upTo());
         }
         return stream;
@@ -391,21 +392,21 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     public @Nullable MergedStream discovered(StreamSummary summary) {
         MergedStream stream = draining ? find(summary.stream()) : streamOf(summary);
         if (stream != null && stream.needsTurn()) {
-            waiting.add(stream);
+            unqueued.add(stream);
         }
         return stream;
     }
 
     @Override
-    public void placed(MergedStream stream) {
+    public void queued(MergedStream stream) {
         if (!stream.needsTurn()) {
-            waiting.remove(stream);
+            unqueued.remove(stream);
         }
-        if (stream.sent >= stream.listed || !stream.stored) {
+        if (stream.sent >= stream.listedUpTo || !stream.hasStore) {
             behindListing.remove(stream);
         }
         if (!stream.isBehind()) {
-            stream.endIfOver();
+            stream.reportEndIfOver();
         }
     }
 
@@ -413,9 +414,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     @Override
     public void caughtUp() {
         record Arrival(MergedStream stream, MergedStream.Buffered buffered) {}
-        waiting.forEach(stream -> turns.add(stream, stream.listed, false));
+        unqueued.forEach(stream -> turns.add(stream, stream.listedUpTo, false));
         if (!firstPass) {
-            List<Arrival> arrivals = waiting.stream()
+            List<Arrival> arrivals = unqueued.stream()
                     .flatMap(stream -> stream.buffered().stream().map(buffered -> new Arrival(stream, buffered)))
                     .sorted(Comparator.comparingLong(
                             arrival -> arrival.buffered().arrival()))
@@ -423,11 +424,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             for (Arrival arrival : arrivals) {
                 MergedStream stream = arrival.stream();
                 Chunk chunk = arrival.buffered().chunk();
-                turns.add(stream, chunk.last(), stream.stored && chunk.first() <= stream.firstUnqueued());
+                turns.add(stream, chunk.last(), stream.hasStore && chunk.first() <= stream.firstUnqueued());
             }
-            waiting.forEach(stream -> turns.add(stream, stream.bookmark.known, false));
+            unqueued.forEach(stream -> turns.add(stream, stream.bookmark.known, false));
         }
-        waiting.removeIf(stream -> !stream.needsTurn());
+        unqueued.removeIf(stream -> !stream.needsTurn());
     }
 
     @Override
@@ -440,19 +441,19 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     @Override
     public void passEnded(boolean complete) {
         endFirstPass();
-        if (!cursors.passEnded()) {
-            notices.send();
+        if (!cursors.finishPass()) {
+            notices.report();
         }
-        List<KnownStore> unlisted = listing.unlisted();
+        List<KnownStore> unlisted = listing.pendingStores();
         allListed = replaying && liveReady && unlisted.stream().noneMatch(context::isAwaited);
         notices.passEnded(complete, allListed, replaying, unlisted);
         if (notices.isDeferred() || (replaying && !allListed)) {
-            listing.later();
+            listing.requestPassLater();
         }
     }
 
     /** Returns the number that precedes the requested start; 0 for an open stream that has not reached it, as in live delivery. */
-    private long unwanted(StreamSummary summary) {
+    private long lastUnwanted(StreamSummary summary) {
         long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
         return summary.closed() || summary.last() >= before ? before : 0;
     }
@@ -460,7 +461,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private void endFirstPass() {
         if (firstPass) {
             firstPass = false;
-            catchUp();
+            fallBackToLog();
         }
     }
 
@@ -478,24 +479,26 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     void storesChanged() {
-        streams.values().forEach(this::findStores);
-        allListed &= listing.unlisted().stream().noneMatch(context::isAwaited);
-        listing.hurry();
+        streams.values().forEach(this::refreshStoreFlags);
+        allListed &= listing.pendingStores().stream().noneMatch(context::isAwaited);
+        listing.requestPassNow();
     }
 
     void tick() {
-        if (context.host.hasElapsed(RETRY, retriedNanos)) {
+        if (context.host.hasElapsed(RETRY_INTERVAL, retriedNanos)) {
             retriedNanos = context.host.nanos();
             // A node that is cut off can still read its own store.
-            listingEnabled |= !liveReady && !context.catalog.of(position.key).isEmpty();
+            listingEnabled |=
+                    !liveReady && !context.catalog.storesOf(position.key).isEmpty();
             checkClaimedEnds();
             turns.retry();
-            log.retry();
+            logReader.retry();
             streams.values()
                     .removeIf(
-                            stream -> stream.isDispensable() && !turns.stalled().contains(stream));
+                            stream -> stream.isDiscardable() && !turns.stalled().contains(stream));
             position.compact(
-                    context.host.permissions().publishers().restricts(position.key) ? CLOSED_KEPT : 0, this::isInUse);
+                    context.host.permissions().publishers().restricts(position.key) ? CLOSED_BOOKMARKS_KEPT : 0,
+                    this::isInUse);
         }
         advance();
     }
@@ -507,13 +510,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
         turns.serve(grantedBytes);
         if (listingEnabled && mayList()) {
-            listing.next();
+            listing.requestNextPage();
         }
-        while (mayReadLog() && log.next()) {
+        while (mayReadLog() && logReader.step()) {
             turns.serve(grantedBytes);
         }
-        if (draining && waiting.isEmpty()) {
-            log.cancel();
+        if (draining && unqueued.isEmpty()) {
+            logReader.cancel();
         }
         if (listingEnabled && !firstPass && behindListing.isEmpty()) {
             deliveredUpTo(position.listedStamp);
@@ -521,7 +524,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                 endReplay();
             }
         }
-        advanced.run();
+        onAdvanced.run();
     }
 
     /**
@@ -538,15 +541,15 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     private boolean mayReadLog() {
-        return !log.isCaughtUp()
+        return !logReader.isCaughtUp()
                 && (!firstPass || (listingEnabled && !listing.isAsking()))
                 && !context.mayHaveUndiscoveredStores(position.key, openedNanos);
     }
 
     private void endReplay() {
         replaying = false;
-        if (!listing.unlisted().isEmpty()) {
-            notices.send();
+        if (!listing.pendingStores().isEmpty()) {
+            notices.report();
         }
         output.listener.replayEnded();
     }
@@ -562,12 +565,12 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     boolean isIdle() {
-        return waiting.isEmpty() && turns.isIdle();
+        return unqueued.isEmpty() && turns.isIdle();
     }
 
     /** Delivers the buffered messages that are in order, unless the subscription has a durable name and so gets them next time. */
     void flush() {
-        if (output.acknowledges) {
+        if (output.autoAcknowledges) {
             caughtUp();
             turns.flush();
         }
@@ -576,7 +579,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     void cancel() {
         cancelled = true;
         listing.cancel();
-        log.cancel();
+        logReader.cancel();
         turns.cancel();
     }
 }

@@ -22,7 +22,7 @@ record StreamRow(long id, StreamSummary summary, long bytes, long expired, long 
                 row.getLong("micros"),
                 0,
                 List.of(),
-                removed.ifAny());
+                removed.nullIfNone());
         return new StreamRow(
                 row.getLong("id"),
                 summary,
@@ -39,7 +39,7 @@ record StreamRow(long id, StreamSummary summary, long bytes, long expired, long 
     }
 
     static Optional<StreamRow> find(Sqlite sql, StreamKey key) throws SQLException {
-        return sql.first(
+        return sql.queryFirst(
                 "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
                 StreamRow::read,
                 key.topic(),

@@ -32,7 +32,7 @@ record StreamSummary(
                 && stream.isValid()
                 && synced != null
                 && synced.isValid()
-                && StoreMessage.hasOnly(content, Chunk::isWellFormed);
+                && StoreMessage.allValid(content, Chunk::isWellFormed);
     }
 
     StreamSummary withLastAtLeast(long number) {
@@ -41,11 +41,11 @@ record StreamSummary(
                 : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content, removed);
     }
 
-    StreamSummary with(long lastStamp, List<Chunk> chunks) {
+    StreamSummary withStampAndContent(long lastStamp, List<Chunk> chunks) {
         return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks, removed);
     }
 
     StreamSummary withRemoved(Removed messages) {
-        return new StreamSummary(stream, revision, synced, last, closed, micros, stamp, content, messages.ifAny());
+        return new StreamSummary(stream, revision, synced, last, closed, micros, stamp, content, messages.nullIfNone());
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * Checkpoints a write-ahead log on a full disk. SQLite cannot do that: it frees the log only after the database has grown by all its new pages, and deleting rows
- * needs more log space. This class shrinks the log while the database grows. Every step is synced before the next relies on it, so {@link #finish} continues
+ * needs more log space. This class shrinks the log while the database grows. Every step is synced before the next relies on it, so {@link #applyDetached} continues
  * after a crash. The layout is that of SQLite's "Database File Format", section 4.1. The database must be closed. Blocks.
  */
 final class StuckLog {
@@ -42,33 +42,33 @@ final class StuckLog {
     }
 
     /** SQLite would mistake the modified log for a torn one and discard it, so the log gets another name. */
-    private static Path detached(Path file) {
+    private static Path detachedPath(Path file) {
         return Path.of(file + "-checkpoint");
     }
 
-    /** Truncates the log to its committed frames, and renames it. {@link #finish} must succeed before the database is opened again. */
+    /** Truncates the log to its committed frames, and renames it. {@link #applyDetached} must succeed before the database is opened again. */
     static void detach(Path file, long committedFrames) throws IOException {
-        Path wal = Sqlite.logOf(file);
+        Path wal = Sqlite.walOf(file);
         try (FileChannel log = FileChannel.open(wal, READ, WRITE)) {
             int pageBytes = read(log, PAGE_SIZE_OFFSET, Integer.BYTES).getInt();
             log.truncate(HEADER_BYTES + committedFrames * (FRAME_HEADER_BYTES + pageBytes));
             log.force(true);
         }
-        AtomicFile.at(detached(file)).moveFrom(wal);
+        AtomicFile.at(detachedPath(file)).moveFrom(wal);
     }
 
     /** Applies a detached log, if there is one. */
-    static void finish(Path file, AtomicFile.Opener opener) throws IOException {
-        if (!Files.exists(detached(file))) {
+    static void applyDetached(Path file, AtomicFile.Opener opener) throws IOException {
+        if (!Files.exists(detachedPath(file))) {
             return;
         }
         if (Files.exists(file)) {
-            try (FileChannel log = opener.open(detached(file), Set.of(READ, WRITE));
+            try (FileChannel log = opener.open(detachedPath(file), Set.of(READ, WRITE));
                     FileChannel database = opener.open(file, Set.of(READ, WRITE))) {
                 new StuckLog(log, database).apply();
             }
         }
-        AtomicFile.at(detached(file)).delete();
+        AtomicFile.at(detachedPath(file)).delete();
     }
 
     private void apply() throws IOException {
@@ -108,7 +108,7 @@ final class StuckLog {
         int[] pages = new int[(int) ((log.size() - HEADER_BYTES) / (FRAME_HEADER_BYTES + pageBytes))];
         Set<Integer> seen = new HashSet<>();
         for (int frame = pages.length - 1; frame >= 0; frame--) {
-            int page = read(log, position(frame), Integer.BYTES).getInt();
+            int page = read(log, frameOffset(frame), Integer.BYTES).getInt();
             if (page != UNUSED && seen.add(page)) {
                 pages[frame] = page;
             } else if (page != UNUSED) {
@@ -123,7 +123,7 @@ final class StuckLog {
                 do {
                     last--;
                 } while (pages[last] == UNUSED);
-                write(log, position(frame) + FRAME_HEADER_BYTES, page(last));
+                write(log, frameOffset(frame) + FRAME_HEADER_BYTES, page(last));
                 pages[frame] = pages[last];
             }
             kept.add(pages[frame]);
@@ -133,21 +133,21 @@ final class StuckLog {
             setPageNumber(frame, kept.get(frame));
         }
         log.force(true);
-        log.truncate(position(kept.size()));
+        log.truncate(frameOffset(kept.size()));
         log.force(true);
         return kept;
     }
 
-    private long position(int frame) {
+    private long frameOffset(int frame) {
         return HEADER_BYTES + (long) frame * (FRAME_HEADER_BYTES + pageBytes);
     }
 
     private ByteBuffer page(int frame) throws IOException {
-        return read(log, position(frame) + FRAME_HEADER_BYTES, pageBytes);
+        return read(log, frameOffset(frame) + FRAME_HEADER_BYTES, pageBytes);
     }
 
     private void setPageNumber(int frame, int page) throws IOException {
-        write(log, position(frame), ByteBuffer.allocate(Integer.BYTES).putInt(0, page));
+        write(log, frameOffset(frame), ByteBuffer.allocate(Integer.BYTES).putInt(0, page));
     }
 
     private static ByteBuffer read(FileChannel from, long position, int bytes) throws IOException {

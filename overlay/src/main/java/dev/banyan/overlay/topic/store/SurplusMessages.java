@@ -19,7 +19,7 @@ final class SurplusMessages {
     // The last result of hiddenUpTo, because one response asks for many streams of a topic.
     private String cachedTopic = "";
     private long cachedChanges;
-    private Map<Long, Long> cached = Map.of();
+    private Map<Long, Long> cachedSurplus = Map.of();
 
     SurplusMessages(Sqlite sql, DurableSettings settings) {
         this.sql = sql;
@@ -27,7 +27,7 @@ final class SurplusMessages {
     }
 
     /** Returns up to {@code limit} topics that have a surplus and whose names sort after {@code after}. */
-    List<String> topics(String after, int limit) throws SQLException {
+    List<String> topicsWithSurplus(String after, int limit) throws SQLException {
         List<String> topics = new ArrayList<>();
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             topics.addAll(sql.query(
@@ -46,19 +46,19 @@ final class SurplusMessages {
         if (settings.retention().isEmpty()) {
             return 0;
         }
-        long changes = sql.number("SELECT total_changes()");
+        long changes = sql.queryLong("SELECT total_changes()");
         if (changes != cachedChanges || !topic.equals(cachedTopic)) {
-            cached = find(topic, Long.MAX_VALUE);
+            cachedSurplus = find(topic, Long.MAX_VALUE);
             cachedTopic = topic;
             cachedChanges = changes;
         }
-        return cached.getOrDefault(stream, 0L);
+        return cachedSurplus.getOrDefault(stream, 0L);
     }
 
     /** Returns, by the row ID of each stream, its last surplus message with at most this stamp. */
     Map<Long, Long> find(String topic, long stampMax) throws SQLException {
-        long surplus = sql.number("SELECT messages FROM topic_counts WHERE topic = ?", topic)
-                - settings.rule(settings.ruleOf(topic)).maxMessages();
+        long surplus = sql.queryLong("SELECT messages FROM topic_counts WHERE topic = ?", topic)
+                - settings.rule(settings.ruleNumberOf(topic)).maxMessages();
         Map<Long, Long> upTo = new LinkedHashMap<>();
         if (surplus <= 0) {
             return upTo;

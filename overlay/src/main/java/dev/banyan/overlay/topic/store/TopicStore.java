@@ -40,7 +40,7 @@ final class TopicStore {
 
     private record Write(List<StoreUpdate> updates, Consumer<Boolean> done) {}
 
-    private record Waiter(StoreMessage.Confirm request, long sinceNanos, Consumer<StoreMessage> response) {}
+    private record PendingConfirm(StoreMessage.Confirm request, long sinceNanos, Consumer<StoreMessage> response) {}
 
     private record FailedWrite(long upTo, String cause) {}
 
@@ -55,7 +55,7 @@ final class TopicStore {
     private final StoreHealth health = new StoreHealth();
     private volatile boolean closed;
 
-    private volatile PeerProgress peers = PeerProgress.NONE;
+    private volatile PeerProgress copyProgress = PeerProgress.NONE;
 
     /** At most {@link #REQUESTS_MAX}. */
     private final Queue<Runnable> heldReads = new ArrayDeque<>();
@@ -64,7 +64,7 @@ final class TopicStore {
     private int requestCount;
     private boolean maintaining;
     private boolean recovering;
-    private Runnable recovered = () -> {};
+    private Runnable recoveryListener = () -> {};
     private long maintainedNanos;
 
     // On the disk thread.
@@ -72,7 +72,7 @@ final class TopicStore {
     private final KeyClaims claims;
     private boolean interruptionUnsaved;
     private UnwrittenUpdates unwritten = new UnwrittenUpdates();
-    private final List<Waiter> waiters = new ArrayList<>();
+    private final List<PendingConfirm> pendingConfirms = new ArrayList<>();
     private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
 
     TopicStore(StoreHost host, StoreFile file, StoreVolume volume) {
@@ -105,11 +105,11 @@ final class TopicStore {
 
     /** Sets the task that runs when the database has become usable, before any response from it. */
     void onRecovery(Runnable task) {
-        recovered = task;
+        recoveryListener = task;
     }
 
     /** Records that the store may have missed messages, so that subscriptions do not rely on it for that time. Any thread. */
-    void interrupted() {
+    void recordInterruption() {
         disk.execute(() -> {
             epochRun++;
             interruptionUnsaved = true;
@@ -128,14 +128,16 @@ final class TopicStore {
     }
 
     boolean isAvailable() {
-        return file.unavailable().isEmpty();
+        return file.unavailableReason().isEmpty();
     }
 
     /** Any thread. */
     DurableStatus.Store status() {
-        String unavailable = file.unavailable();
+        String unavailable = file.unavailableReason();
         return new DurableStatus.Store(
-                unavailable.isEmpty() ? health.current() : unavailable, health.count(), file.damagedCopy());
+                unavailable.isEmpty() ? health.currentFailure() : unavailable,
+                health.failureCount(),
+                file.damagedCopy());
     }
 
     /** See {@link StoreBackup#writeTo}. Any thread. */
@@ -149,16 +151,16 @@ final class TopicStore {
                 T value = access.apply(file.database());
                 host.loop().execute(() -> result.accept(value));
             } catch (SQLException | RuntimeException e) {
-                String cause = report(e, false);
+                String cause = recordFailure(e, false);
                 host.loop().execute(() -> failed.accept(cause));
             }
         });
     }
 
-    private String report(Exception e, boolean isWrite) {
-        String cause = file.failed(e);
+    private String recordFailure(Exception e, boolean isWrite) {
+        String cause = file.recordFailure(e);
         if (!closed) {
-            health.add(cause, isWrite);
+            health.recordFailure(cause, isWrite);
         }
         return cause;
     }
@@ -166,10 +168,10 @@ final class TopicStore {
     /** @param done receives whether the updates were synced */
     void write(List<StoreUpdate> updates, Consumer<Boolean> done) {
         writes.add(new Write(updates, done));
-        disk.execute(this::commit);
+        disk.execute(this::commitPending);
     }
 
-    private void commit() {
+    private void commitPending() {
         List<Write> batch = new ArrayList<>();
         for (Write write = writes.poll(); write != null; write = writes.poll()) {
             batch.add(write);
@@ -181,7 +183,7 @@ final class TopicStore {
                 batch.stream().flatMap(write -> write.updates().stream()).toList();
         boolean synced = tryWrite(updates);
         Set<StreamKey> touched = updates.stream().map(StoreUpdate::stream).collect(Collectors.toSet());
-        waiters.removeIf(waiter -> touched.contains(waiter.request().stream()) && answer(waiter));
+        pendingConfirms.removeIf(waiter -> touched.contains(waiter.request().stream()) && tryAnswer(waiter));
         host.loop().execute(() -> batch.forEach(write -> write.done().accept(synced)));
     }
 
@@ -192,15 +194,15 @@ final class TopicStore {
                 database.recordUnknownLoss(host.millis());
             }
             List<StoreUpdate> all = unwritten.followedBy(updates);
-            file.admit(all);
+            file.requireSpace(all);
             database.write(all, unwritten.arrivals(), host.millis());
             unwritten = new UnwrittenUpdates();
             if (all.stream().anyMatch(update -> !update.chunks().isEmpty())) {
-                health.written();
+                health.writeSucceeded();
             }
             return true;
         } catch (SQLException | RuntimeException e) {
-            String cause = report(e, true);
+            String cause = recordFailure(e, true);
             epochRun++;
             for (StoreUpdate update : updates) {
                 // Keep the messages only after an SQLException. Any other failure may be due to the update, and would
@@ -208,7 +210,7 @@ final class TopicStore {
                 unwritten.add(
                         e instanceof SQLException
                                 ? update
-                                : StoreUpdate.reached(update.stream(), update.last(), update.closed()),
+                                : StoreUpdate.ofLastNumber(update.stream(), update.last(), update.closed()),
                         clock().next());
                 failedWrites.merge(
                         update.stream(),
@@ -222,8 +224,8 @@ final class TopicStore {
         }
     }
 
-    void copiedMarks(PeerProgress progress) {
-        peers = progress;
+    void setPeerProgress(PeerProgress progress) {
+        copyProgress = progress;
     }
 
     /** Starts or stops delaying the requests for messages. They are delayed while the store may have missed a purge. */
@@ -242,8 +244,8 @@ final class TopicStore {
     private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
         Map<String, String> refused = applyPurges(stored, request.purges());
         return new StoreMessage.Purged(
-                stored.expiry().isScrubbed() ? peers.online() : 0,
-                stored.purges().unmatched(request.purges()),
+                stored.expiry().isScrubbed() ? copyProgress.online() : 0,
+                stored.purges().unmatchedKeys(request.purges()),
                 refused);
     }
 
@@ -253,7 +255,7 @@ final class TopicStore {
                 request,
                 stored.keys().find(request.topic(), request.key()),
                 stored.hasRunBefore(),
-                unwritten.isEmpty() ? "" : health.current());
+                unwritten.isEmpty() ? "" : health.currentFailure());
     }
 
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {
@@ -270,7 +272,7 @@ final class TopicStore {
             caller.accept(message);
         };
         Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause));
-        String unavailable = file.unavailable();
+        String unavailable = file.unavailableReason();
         if (++requestCount > REQUESTS_MAX) {
             host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
         } else if (!unavailable.isEmpty() && !(request instanceof StoreMessage.RaiseClock)) {
@@ -306,10 +308,10 @@ final class TopicStore {
             clock().observe(raise.micros());
             host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
         } else if (request instanceof StoreMessage.Confirm confirm) {
-            Waiter waiter = new Waiter(confirm, host.nanos(), response);
+            PendingConfirm waiter = new PendingConfirm(confirm, host.nanos(), response);
             disk.execute(() -> {
-                if (!answer(waiter)) {
-                    waiters.add(waiter);
+                if (!tryAnswer(waiter)) {
+                    pendingConfirms.add(waiter);
                 }
             });
         } else {
@@ -327,10 +329,10 @@ final class TopicStore {
     }
 
     /** Responds to a waiter and returns true, unless it must wait longer. */
-    private boolean answer(Waiter waiter) {
+    private boolean tryAnswer(PendingConfirm waiter) {
         StoreMessage.Confirm request = waiter.request();
         try {
-            NumberRanges synced = file.database().synced(request.stream());
+            NumberRanges synced = file.database().syncedRanges(request.stream());
             FailedWrite failed = failureOf(request);
             if (!synced.contains(request.from(), request.to())
                     && failed.upTo() < request.to()
@@ -341,7 +343,7 @@ final class TopicStore {
                     .execute(() -> waiter.response()
                             .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause(), clock().next())));
         } catch (SQLException | RuntimeException e) {
-            String cause = report(e, false);
+            String cause = recordFailure(e, false);
             host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(cause)));
         }
         return true;
@@ -358,14 +360,14 @@ final class TopicStore {
     private void recover() {
         if (!recovering) {
             recovering = true;
-            disk.executeAlone(() -> {
+            disk.executeExclusive(() -> {
                 if (!closed && file.recover()) {
                     epochRun++;
-                    health.written();
-                    host.loop().execute(() -> recovered.run());
+                    health.writeSucceeded();
+                    host.loop().execute(() -> recoveryListener.run());
                 }
                 if (!isAvailable()) {
-                    waiters.removeIf(this::answer);
+                    pendingConfirms.removeIf(this::tryAnswer);
                 }
                 host.loop().execute(() -> recovering = false);
             });
@@ -381,12 +383,15 @@ final class TopicStore {
                         if (!unwritten.isEmpty()) {
                             tryWrite(List.of());
                         }
-                        waiters.removeIf(this::answer);
+                        pendingConfirms.removeIf(this::tryAnswer);
                         boolean more = stored.expiry()
-                                .expire(host.millis(), peers.orderedUpTo(clock().next()), StoreExpiry.TOMBSTONES_MAX);
+                                .expire(
+                                        host.millis(),
+                                        copyProgress.finalOrderStamp(clock().next()),
+                                        StoreExpiry.TOMBSTONES_MAX);
                         more |= stored.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
                         heartbeat();
-                        health.maintained();
+                        health.expirySucceeded();
                         return more;
                     },
                     this::maintain,
@@ -401,6 +406,6 @@ final class TopicStore {
                     closed = true;
                     file.close();
                 },
-                disk::executeAlone);
+                disk::executeExclusive);
     }
 }

@@ -40,7 +40,7 @@ final class TurnQueue {
             this.stream = stream;
             this.from = from;
             this.upTo = upTo;
-            this.stored = stream.stored;
+            this.stored = stream.hasStore;
             this.live = live;
         }
 
@@ -51,26 +51,27 @@ final class TurnQueue {
 
     private final StoreContext context;
     private final MergedStream.Output output;
-    private final Consumer<MergedStream> served;
-    private final Runnable responded;
+    private final Consumer<MergedStream> onTurnEnded;
+    private final Runnable onResponse;
     private final Deque<Turn> turns = new ArrayDeque<>();
     private final Set<MergedStream> stalled = new LinkedHashSet<>();
 
     private int storedTurns;
-    private int retries;
+    private int retryTurns;
     private boolean reading;
     private boolean paused;
     private boolean cancelled;
 
     /**
-     * @param served is called when a turn of a stream has ended
-     * @param responded asks the owner to call {@link #serve} again
+     * @param onTurnEnded is called when a turn of a stream has ended
+     * @param onResponse asks the owner to call {@link #serve} again
      */
-    TurnQueue(StoreContext context, MergedStream.Output output, Consumer<MergedStream> served, Runnable responded) {
+    TurnQueue(
+            StoreContext context, MergedStream.Output output, Consumer<MergedStream> onTurnEnded, Runnable onResponse) {
         this.context = context;
         this.output = output;
-        this.served = served;
-        this.responded = responded;
+        this.onTurnEnded = onTurnEnded;
+        this.onResponse = onResponse;
     }
 
     /** Adds the messages of a stream up to a number, except those that have a turn already. */
@@ -79,9 +80,9 @@ final class TurnQueue {
         if (upTo < from) {
             return;
         }
-        stream.queued = upTo;
+        stream.queuedUpTo = upTo;
         if (!live) {
-            stream.goal = upTo;
+            stream.firmlyQueuedUpTo = upTo;
         }
         Turn last = turns.peekLast();
         if (last != null && last.stream.equals(stream) && last.live == live && !last.retry) {
@@ -91,19 +92,19 @@ final class TurnQueue {
         }
     }
 
-    void repeat(MergedStream stream) {
-        stream.queued = stream.sent;
+    void requeue(MergedStream stream) {
+        stream.queuedUpTo = stream.sent;
         add(stream, stream.bookmark.known, false);
     }
 
     private void append(Turn turn) {
         turns.add(turn);
-        count(turn, 1);
+        adjustCounts(turn, 1);
     }
 
-    private void count(Turn turn, int sign) {
+    private void adjustCounts(Turn turn, int sign) {
         storedTurns += turn.stored && !turn.retry ? sign : 0;
-        retries += turn.retry ? sign : 0;
+        retryTurns += turn.retry ? sign : 0;
     }
 
     /** Removes the turns of live chunks, and returns their streams. */
@@ -113,8 +114,8 @@ final class TurnQueue {
             Turn turn = all.next();
             if (turn.live) {
                 all.remove();
-                count(turn, -1);
-                turn.stream.queued = turn.stream.goal;
+                adjustCounts(turn, -1);
+                turn.stream.queuedUpTo = turn.stream.firmlyQueuedUpTo;
                 withdrawn.add(turn.stream);
             }
         }
@@ -138,9 +139,9 @@ final class TurnQueue {
     /** Resumes after a failure, and queues a new attempt for each stalled stream. */
     void retry() {
         paused = false;
-        if (retries == 0) {
+        if (retryTurns == 0) {
             for (MergedStream stream : stalled) {
-                Turn turn = new Turn(stream, stream.sent + 1, stream.goal, false);
+                Turn turn = new Turn(stream, stream.sent + 1, stream.firmlyQueuedUpTo, false);
                 turn.retry = true;
                 turn.prefetched = true;
                 append(turn);
@@ -158,23 +159,23 @@ final class TurnQueue {
                 if (turn.retry) {
                     stalled.remove(stream);
                     // Further turns of the stream may have been dropped while it was stalled.
-                    long goal = stream.goal;
+                    long goal = stream.firmlyQueuedUpTo;
                     if (goal > stream.sent) {
                         turns.addFirst(new Turn(stream, stream.sent + 1, goal, false));
-                        count(turns.element(), 1);
+                        adjustCounts(turns.element(), 1);
                     }
                 }
             } else if (!turn.retry && stalled.contains(stream)) {
                 stall(turn);
             } else if (output.sentBytes >= grantedBytes) {
                 return;
-            } else if ((stream.bookmark.early || !stream.skipPurged()) && !sendHeld(turn)) {
+            } else if ((stream.bookmark.beforeStartTime || !stream.skipPurged()) && !sendFromMemory(turn)) {
                 fillHole(turn);
             }
         }
     }
 
-    private static boolean sendHeld(Turn turn) {
+    private static boolean sendFromMemory(Turn turn) {
         List<Chunk> content = turn.content;
         turn.content = List.of();
         content.forEach(chunk -> turn.stream.send(chunk, turn.upTo));
@@ -183,28 +184,28 @@ final class TurnQueue {
 
     private void end(Turn turn) {
         if (turns.removeFirstOccurrence(turn)) {
-            count(turn, -1);
+            adjustCounts(turn, -1);
         }
-        served.accept(turn.stream);
+        onTurnEnded.accept(turn.stream);
     }
 
     private void stall(Turn turn) {
-        turn.stream.goal = Math.max(turn.stream.goal, turn.upTo);
+        turn.stream.firmlyQueuedUpTo = Math.max(turn.stream.firmlyQueuedUpTo, turn.upTo);
         stalled.add(turn.stream);
         end(turn);
     }
 
     private void fillHole(Turn turn) {
         MergedStream stream = turn.stream;
-        if (stream.stored) {
+        if (stream.hasStore) {
             if (turn.prefetched || !prefetch(turn)) {
                 search(turn);
             }
-        } else if (stream.bookmark.early && stream.live && stream.holeEnd() == stream.bookmark.known) {
+        } else if (stream.bookmark.beforeStartTime && stream.live && stream.holeEnd() == stream.bookmark.known) {
             // Only the next message shows whether the missing ones are wanted.
             end(turn);
         } else {
-            stream.giveUpTo(holeEnd(turn));
+            stream.reportGapUpTo(holeEnd(turn));
         }
     }
 
@@ -226,18 +227,18 @@ final class TurnQueue {
         List<Turn> batch = turns.stream()
                 .limit(StoreMessage.BATCH_MAX)
                 .filter(turn -> turn.equals(first) || (turn.stored && !turn.live && !turn.prefetched && !turn.isDone()))
-                .filter(turn -> !turn.stream.bookmark.early || early.add(turn.stream))
+                .filter(turn -> !turn.stream.bookmark.beforeStartTime || early.add(turn.stream))
                 .toList();
         List<StoreMessage.Read> reads = batch.stream()
                 .map(turn -> turn.equals(first)
-                        ? turn.stream.read(turn.stream.sent + 1, holeEnd(turn))
-                        : turn.stream.read(Math.max(turn.from, turn.stream.sent + 1), turn.upTo))
+                        ? turn.stream.readRequest(turn.stream.sent + 1, holeEnd(turn))
+                        : turn.stream.readRequest(Math.max(turn.from, turn.stream.sent + 1), turn.upTo))
                 .toList();
         reading = true;
         context.client.ask(
                 store,
                 new StoreMessage.ReadMany(reads),
-                response -> resume(() -> {
+                response -> handleResponse(() -> {
                     if (response instanceof StoreMessage.Contents found) {
                         for (int i = 0; i < found.contents().size(); i++) {
                             batch.get(i).prefetched = true;
@@ -254,20 +255,20 @@ final class TurnQueue {
         long sent = turn.stream.sent;
         new StoreSearch(
                         context,
-                        turn.stream.read(sent + 1, holeEnd(turn)),
-                        finding -> resume(() -> found(turn, sent, finding)))
-                .next();
+                        turn.stream.readRequest(sent + 1, holeEnd(turn)),
+                        finding -> handleResponse(() -> searchEnded(turn, sent, finding)))
+                .askNextStore();
     }
 
-    private void resume(Runnable result) {
+    private void handleResponse(Runnable result) {
         reading = false;
         if (!cancelled) {
             result.run();
-            responded.run();
+            onResponse.run();
         }
     }
 
-    private void found(Turn turn, long sentBefore, StoreSearch.Finding finding) {
+    private void searchEnded(Turn turn, long sentBefore, StoreSearch.Finding finding) {
         MergedStream stream = turn.stream;
         stream.skipTo(finding.tooEarly());
         finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
@@ -279,7 +280,7 @@ final class TurnQueue {
         } else if (mayStillArrive(stream, finding.outlook())) {
             stall(turn);
         } else {
-            stream.giveUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
+            stream.reportGapUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
             // Deliver these chunks now: by the next request they could have expired too, and so on forever.
             finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
         }
@@ -297,7 +298,7 @@ final class TurnQueue {
 
     /** Whether only stalled streams are left. */
     boolean isIdle() {
-        return turns.size() == retries;
+        return turns.size() == retryTurns;
     }
 
     void cancel() {
@@ -309,7 +310,7 @@ final class TurnQueue {
         for (Turn turn : turns) {
             boolean sending = true;
             while (sending) {
-                sending = !turn.isDone() && sendHeld(turn);
+                sending = !turn.isDone() && sendFromMemory(turn);
             }
         }
     }

@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class UnusedSpace {
     /** The page number of SQLite's first pointer map. Each pointer map is followed by the pages whose types it lists. */
-    static final long FIRST_PAGE = 2;
+    static final long FIRST_MAP_PAGE = 2;
 
     private static final int MAP_ENTRY_BYTES = 5;
     private static final byte ROOT_PAGE = 1;
@@ -44,25 +44,26 @@ final class UnusedSpace {
     /**
      * Clears the pages of one pointer map, outside a transaction.
      *
-     * @param map {@link #FIRST_PAGE}, or an earlier result
+     * @param map {@link #FIRST_MAP_PAGE}, or an earlier result
      * @return the next map; 0 at the end of the file
      */
     static long clear(Sqlite sql, long map) throws SQLException {
-        if (sql.number("PRAGMA auto_vacuum") == 0) {
+        if (sql.queryLong("PRAGMA auto_vacuum") == 0) {
             throw new SQLException("cannot erase deleted messages, because auto_vacuum has been turned off");
         }
         // The file is current only while the log is empty.
-        if (sql.number("PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
+        if (sql.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
             return map;
         }
         try {
-            return new UnusedSpace(sql.rawFile(), (int) sql.number("PRAGMA page_size"), sql.number("PRAGMA page_count"))
+            return new UnusedSpace(
+                            sql.rawFile(), (int) sql.queryLong("PRAGMA page_size"), sql.queryLong("PRAGMA page_count"))
                     .clearMap(map);
         } catch (IOException e) {
             throw new SQLException("cannot erase deleted messages: " + e.getMessage(), e);
         } finally {
             // A cached page would write its old bytes back.
-            sql.script("PRAGMA shrink_memory");
+            sql.executeScript("PRAGMA shrink_memory");
         }
     }
 

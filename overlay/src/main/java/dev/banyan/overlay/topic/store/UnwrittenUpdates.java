@@ -18,17 +18,17 @@ final class UnwrittenUpdates {
 
     private final List<Arrival> arrivals = new ArrayList<>();
     private final List<StoreUpdate> messages = new ArrayList<>();
-    private final Map<StreamKey, StoreUpdate> extents = new LinkedHashMap<>();
+    private final Map<StreamKey, StoreUpdate> endsByStream = new LinkedHashMap<>();
     private long bytes;
     private boolean overflowed;
 
     void add(StoreUpdate update, long stamp) {
-        if (extents.size() >= STREAMS_MAX && !extents.containsKey(update.stream())) {
+        if (endsByStream.size() >= STREAMS_MAX && !endsByStream.containsKey(update.stream())) {
             overflowed = true;
             return;
         }
-        StoreUpdate known = extents.getOrDefault(update.stream(), update);
-        extents.put(
+        StoreUpdate known = endsByStream.getOrDefault(update.stream(), update);
+        endsByStream.put(
                 update.stream(),
                 new StoreUpdate(
                         update.stream(),
@@ -51,7 +51,7 @@ final class UnwrittenUpdates {
     }
 
     boolean isEmpty() {
-        return extents.isEmpty();
+        return endsByStream.isEmpty();
     }
 
     /** Whether updates were dropped, because they concerned more than {@link #STREAMS_MAX} streams. */
@@ -63,7 +63,7 @@ final class UnwrittenUpdates {
     List<StoreUpdate> followedBy(List<StoreUpdate> newer) {
         return isEmpty()
                 ? newer
-                : Stream.of(messages, extents.values(), newer)
+                : Stream.of(messages, endsByStream.values(), newer)
                         .flatMap(Collection::stream)
                         .toList();
     }

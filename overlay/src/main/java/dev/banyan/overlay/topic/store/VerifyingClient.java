@@ -51,14 +51,14 @@ final class VerifyingClient implements StoreClient {
 
     private StoreMessage verified(KnownStore store, StoreMessage request, StoreMessage response) {
         if (response instanceof StoreMessage.Page page) {
-            return page.with(page.streams().stream()
+            return page.withStreams(page.streams().stream()
                     .flatMap(summary -> verified(store, summary).stream())
                     .toList());
         }
         if (response instanceof StoreMessage.LogPage page) {
             StoreMessage.LogPage permitted = page.filter(this::isPermitted);
             List<StreamSummary> withoutContent = permitted.streams().stream()
-                    .map(summary -> summary.with(summary.stamp(), List.of()))
+                    .map(summary -> summary.withStampAndContent(summary.stamp(), List.of()))
                     .toList();
             return new StoreMessage.LogPage(withoutContent, permitted.marks(), page.upTo(), page.more());
         }
@@ -83,7 +83,7 @@ final class VerifyingClient implements StoreClient {
                 store,
                 new StoreMessage.Read(summary.stream(), 1, summary.last(), StoreMessage.ANY_TIME),
                 new StoreMessage.Content(summary.content(), summary.last(), 0, null));
-        return Optional.of(summary.with(summary.stamp(), content.chunks()));
+        return Optional.of(summary.withStampAndContent(summary.stamp(), content.chunks()));
     }
 
     /** Keeps the authentic messages. Those whose signature is not in the response are left to a later {@link StoreMessage.Read}. */
@@ -101,11 +101,11 @@ final class VerifyingClient implements StoreClient {
         private final StoreMessage.Read read;
         private final BatchReader reader;
         private final List<Chunk> authentic = new ArrayList<>();
-        private StoreMessage.@Nullable Content first;
+        private StoreMessage.@Nullable Content firstResponse;
         private long storedMillis;
 
         /** The last number that the store has returned; 0 if none. */
-        private long reached;
+        private long lastReceived;
 
         Verification(KnownStore store, StoreMessage.Read read) {
             this.store = store;
@@ -141,12 +141,12 @@ final class VerifyingClient implements StoreClient {
                     response.accept(answer);
                     return;
                 }
-                long before = reached;
+                long before = lastReceived;
                 add(content);
-                if (authentic.isEmpty() && reached > before && settled() < Math.min(reached, read.to())) {
+                if (authentic.isEmpty() && lastReceived > before && decidedUpTo() < Math.min(lastReceived, read.to())) {
                     ask(
                             new StoreMessage.Read(
-                                    read.stream(), reached + 1, reached + READ_AHEAD, StoreMessage.ANY_TIME),
+                                    read.stream(), lastReceived + 1, lastReceived + READ_AHEAD, StoreMessage.ANY_TIME),
                             response);
                 } else {
                     response.accept(result());
@@ -155,21 +155,21 @@ final class VerifyingClient implements StoreClient {
         }
 
         void add(StoreMessage.Content content) {
-            first = first == null ? content : first;
+            firstResponse = firstResponse == null ? content : firstResponse;
             for (Chunk chunk : content.chunks()) {
-                if (chunk.first() > reached) {
+                if (chunk.first() > lastReceived) {
                     // Restarting the reader would drop its held messages, although their signature can follow a hole.
                     if (reader.heldCount() == 0) {
-                        reader.begin(chunk.first() - 1);
+                        reader.restartAfter(chunk.first() - 1);
                     }
                     storedMillis = chunk.storedMillis();
                     reader.add(chunk.bytes(), 0, chunk.bytes().length);
-                    reached = chunk.last();
+                    lastReceived = chunk.last();
                 }
             }
             // Treat old held messages at the end of the stream as unsigned. Otherwise every reader would wait for the
             // signatures of messages that were published before the topic was restricted.
-            if (reached >= content.last()
+            if (lastReceived >= content.last()
                     && storedMillis > 0
                     && host.millis() - storedMillis
                             > host.permissions().clockSkew().toMillis()) {
@@ -178,16 +178,16 @@ final class VerifyingClient implements StoreClient {
         }
 
         /** Returns the number of the last message that has been accepted or rejected. Later messages await their signature. */
-        private long settled() {
-            return reached - reader.heldCount();
+        private long decidedUpTo() {
+            return lastReceived - reader.heldCount();
         }
 
         /** If no message is authentic, reports only the examined messages as missing, because later messages may be authentic. */
         StoreMessage.Content result() {
-            StoreMessage.Content content = Objects.requireNonNull(first);
+            StoreMessage.Content content = Objects.requireNonNull(firstResponse);
             return new StoreMessage.Content(
                     authentic,
-                    authentic.isEmpty() && reached > 0 ? Math.min(settled(), content.last()) : content.last(),
+                    authentic.isEmpty() && lastReceived > 0 ? Math.min(decidedUpTo(), content.last()) : content.last(),
                     read.sinceMicros() == StoreMessage.ANY_TIME ? 0 : content.tooEarly(),
                     content.removed());
         }

@@ -12,6 +12,6 @@ class ChecksumTest {
         byte[] stored = Checksum.append(value);
         stored[value.length + 1] ^= 1;
 
-        assertThat(Checksum.verify(stored)).isEqualTo(value);
+        assertThat(Checksum.verifyAndStrip(stored)).isEqualTo(value);
     }
 }

@@ -51,9 +51,9 @@ class AtomicFileTest {
             return FileChannel.open(opened, options, attributes);
         });
 
-        onFullDisk.writeEvenIfFull(new byte[] {'x'});
+        onFullDisk.writeEvenIfDiskFull(new byte[] {'x'});
 
-        assertThatThrownBy(() -> onFullDisk.writeEvenIfFull(new byte[4096])).hasMessageContaining("No space");
+        assertThatThrownBy(() -> onFullDisk.writeEvenIfDiskFull(new byte[4096])).hasMessageContaining("No space");
         assertThat(path).hasContent("x");
     }
 
@@ -121,7 +121,7 @@ class AtomicFileTest {
 
     @Test
     void aLinkSwitchIsAtomicAndDurable() throws IOException {
-        file.linkTo(Path.of("2"), root.resolve("next"));
+        file.replaceWithLink(Path.of("2"), root.resolve("next"));
         assertThat(disk.crashOutcomes).containsExactlyInAnyOrder("old", "link to 2");
         assertThat(disk.afterPowerFailure()).containsExactly("link to 2");
     }

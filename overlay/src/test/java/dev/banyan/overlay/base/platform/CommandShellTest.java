@@ -22,7 +22,7 @@ class CommandShellTest {
     @ParameterizedTest
     @CsvSource({"POSIX, 127, true", "POSIX, 1, false", "CMD, 9009, true", "CMD, 1, false"})
     void tellsAMissingProgramFromAFailure(CommandShell shell, int exitCode, boolean isMissing) {
-        assertThat(shell.couldNotStart(exitCode)).isEqualTo(isMissing);
+        assertThat(shell.isStartFailure(exitCode)).isEqualTo(isMissing);
     }
 
     @ParameterizedTest

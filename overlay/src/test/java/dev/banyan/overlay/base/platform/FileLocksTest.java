@@ -17,9 +17,9 @@ class FileLocksTest {
     void aLockLeavesTheContentFree() throws IOException {
         try (FileChannel file = open();
                 FileChannel reader = open()) {
-            assertThat(FileLocks.tryExclusive(file)).isEqualTo(FileLocks.Attempt.ACQUIRED);
+            assertThat(FileLocks.tryExclusive(file)).isEqualTo(FileLocks.Outcome.ACQUIRED);
             assertThat(reader.tryLock(0, 1L << 50, true)).isNotNull();
-            assertThat(FileLocks.tryShared(reader)).isEqualTo(FileLocks.Attempt.HELD_BY_THIS_PROCESS);
+            assertThat(FileLocks.tryShared(reader)).isEqualTo(FileLocks.Outcome.HELD_BY_THIS_PROCESS);
         }
     }
 
@@ -28,7 +28,7 @@ class FileLocksTest {
         try (FileChannel earlier = open();
                 FileChannel file = open()) {
             assertThat(earlier.tryLock()).isNotNull();
-            assertThat(FileLocks.tryExclusive(file)).isEqualTo(FileLocks.Attempt.HELD_BY_THIS_PROCESS);
+            assertThat(FileLocks.tryExclusive(file)).isEqualTo(FileLocks.Outcome.HELD_BY_THIS_PROCESS);
         }
     }
 

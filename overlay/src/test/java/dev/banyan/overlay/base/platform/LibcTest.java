@@ -20,6 +20,6 @@ class LibcTest {
         String maps = "55d0c0a00000-55d0c0a01000 r--p 00000000 08:01 17 /opt/jdk/bin/java\n"
                 + "7f1c2e400000-7f1c2e414000 r-xp 00000000 08:01 42 " + file + "\n";
 
-        assertThat(Libc.mapsMusl(maps)).isEqualTo(isMusl);
+        assertThat(Libc.listsMusl(maps)).isEqualTo(isMusl);
     }
 }

@@ -52,10 +52,10 @@ class NameRulesTest {
     void aNameThatTheLocaleCannotEncodeNamesTheRemedy() {
         NameRules ascii = new NameRules(OperatingSystem.LINUX, StandardCharsets.US_ASCII);
         assertThat(ascii.violation("B\u00e4ume").orElseThrow()).contains("LC_ALL=C.UTF-8");
-        assertThat(ascii.garbled("B\uFFFD\uFFFDume").orElseThrow()).contains("LC_ALL=C.UTF-8");
+        assertThat(ascii.remedyIfGarbled("B\uFFFD\uFFFDume").orElseThrow()).contains("LC_ALL=C.UTF-8");
         assertThat(ascii.violation("trees")).isEmpty();
         assertThat(ascii.rawViolation(RawNames.ofText("B\u00e4ume"))).isEmpty();
-        assertThat(LINUX.garbled("B\uFFFDume")).isEmpty();
+        assertThat(LINUX.remedyIfGarbled("B\uFFFDume")).isEmpty();
     }
 
     @Test
@@ -64,9 +64,9 @@ class NameRulesTest {
         Path other = Files.createFile(directory.resolve("other"));
         // Two names of one file, of which the directory knows one.
         Path target = Files.createLink(directory.resolve("alias"), there);
-        assertThat(NameRules.namesake(target, List.of(other, there))).contains(there);
-        assertThat(NameRules.namesake(target, List.of(other, there, target))).isEmpty();
-        assertThat(NameRules.namesake(target, List.of(other))).isEmpty();
+        assertThat(NameRules.findAlias(target, List.of(other, there))).contains(there);
+        assertThat(NameRules.findAlias(target, List.of(other, there, target))).isEmpty();
+        assertThat(NameRules.findAlias(target, List.of(other))).isEmpty();
     }
 
     @Test
@@ -74,13 +74,13 @@ class NameRulesTest {
         Path listed = Files.createFile(directory.resolve("notes"));
         Path target = Files.writeString(directory.resolve("Notes"), "");
 
-        assertThat(NameRules.namesake(target, List.of(listed))).contains(listed);
+        assertThat(NameRules.findAlias(target, List.of(listed))).contains(listed);
     }
 
     @Test
     void probingTwoNamesLeavesNothingBehind() throws IOException {
-        assertThat(NameRules.areConfused(directory, "a", "a")).isTrue();
-        assertThat(NameRules.areConfused(directory, "a", "b")).isFalse();
+        assertThat(NameRules.areSameName(directory, "a", "a")).isTrue();
+        assertThat(NameRules.areSameName(directory, "a", "b")).isFalse();
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -40,7 +40,7 @@ class RootAccessTest {
 
     @Test
     void readsNothingThroughALinkThatAppearsAfterTheCheck() throws IOException {
-        Path checked = RootAccess.resolve(own);
+        Path checked = RootAccess.resolveTrustedLinks(own);
         replaceDirectory();
         assertThatThrownBy(() -> RootAccess.openResolved(checked).close()).isInstanceOf(IOException.class);
     }

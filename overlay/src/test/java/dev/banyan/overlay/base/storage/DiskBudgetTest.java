@@ -31,7 +31,7 @@ class DiskBudgetTest {
 
     private DiskBudget budget(long reserveBytes, long limitBytes) {
         DiskBudget budget = new DiskBudget(new StorageSettings(OptionalLong.of(reserveBytes), limitBytes, List.of()));
-        budget.add(
+        budget.addArea(
                 () -> items.stream().filter(item -> Files.exists(item.path())).toList());
         return budget;
     }
@@ -59,7 +59,7 @@ class DiskBudgetTest {
         Path surplus = add(StorageKind.VERSION, "surplus", false);
         Path current = add(StorageKind.VERSION, "current", true);
 
-        budget(0, 5 * MIB).claim(directory.resolve("new"), "new").require(3 * MIB / 2);
+        budget(0, 5 * MIB).claim(directory.resolve("new"), "new").resize(3 * MIB / 2);
 
         assertThat(List.of(older, newer, partial, surplus, current))
                 .filteredOn(Files::exists)
@@ -73,11 +73,11 @@ class DiskBudgetTest {
 
         assertThatThrownBy(() -> budget(0, 2 * MIB)
                         .claim(directory.resolve("new"), "big")
-                        .require(MIB + 1))
+                        .resize(MIB + 1))
                 .hasMessageContainingAll("big needs 1.0 MB", "banyan.storage.limit", "version shop 1.0 MB");
         assertThatThrownBy(() -> budget(1L << 60, 0)
                         .claim(directory.resolve("new"), "small")
-                        .require(1))
+                        .resize(1))
                 .hasMessageContainingAll("disk full: small needs 1 bytes", "reserve 1.2 EB", "Banyan uses 2.1 MB");
         assertThat(cached).exists();
     }
@@ -87,7 +87,7 @@ class DiskBudgetTest {
         Path image = add(StorageKind.IMAGE, "shop", true);
 
         assertThatThrownBy(() ->
-                        budget(0, MIB).claim(directory.resolve("new"), "big").require(MIB))
+                        budget(0, MIB).claim(directory.resolve("new"), "big").resize(MIB))
                 .hasMessageContainingAll("disk full", "image shop", "banyan image remove");
         assertThat(image).exists();
     }
@@ -96,7 +96,7 @@ class DiskBudgetTest {
     void aRefusalCanBePassedOnWithoutTheNamesOfOtherContent() throws IOException {
         add(StorageKind.VERSION, "shop", true);
         String message = catchThrowable(() ->
-                        budget(0, MIB).claim(directory.resolve("new"), "big").require(MIB))
+                        budget(0, MIB).claim(directory.resolve("new"), "big").resize(MIB))
                 .getMessage();
         String start = "disk full: big needs 1.0 MB, but banyan.storage.limit is 1.0 MB";
         String cutOff = message.substring(0, message.indexOf("shop") + 3);
@@ -109,13 +109,13 @@ class DiskBudgetTest {
     @Test
     void twoWritersCannotClaimTheSameSpace() throws IOException {
         DiskBudget budget = budget(0, 3 * MIB);
-        Claim first = budget.claim(directory.resolve("first"), "first");
-        Claim second = budget.claim(directory.resolve("second"), "second");
-        first.require(2 * MIB);
+        SpaceClaim first = budget.claim(directory.resolve("first"), "first");
+        SpaceClaim second = budget.claim(directory.resolve("second"), "second");
+        first.resize(2 * MIB);
 
-        assertThatThrownBy(() -> second.require(2 * MIB)).isInstanceOf(NoSpaceException.class);
+        assertThatThrownBy(() -> second.resize(2 * MIB)).isInstanceOf(NoSpaceException.class);
         first.close();
-        second.require(2 * MIB);
+        second.resize(2 * MIB);
         assertThat(budget.claimIfFree(directory.resolve("third"), 2 * MIB)).isEmpty();
     }
 
@@ -139,9 +139,10 @@ class DiskBudgetTest {
         add(StorageKind.VERSION, "shop", true);
         DiskBudget budget = budget(0, 2 * MIB);
 
-        budget.check(directory, "fits", MIB);
+        budget.checkFits(directory, "fits", MIB);
 
-        assertThatThrownBy(() -> budget.check(directory, "big", MIB + 1)).hasMessageContaining("banyan.storage.limit");
+        assertThatThrownBy(() -> budget.checkFits(directory, "big", MIB + 1))
+                .hasMessageContaining("banyan.storage.limit");
         assertThat(cached).exists();
     }
 

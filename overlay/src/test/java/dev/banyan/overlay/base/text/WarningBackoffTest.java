@@ -13,7 +13,7 @@ class WarningBackoffTest {
     /** Returns the minutes in which a condition that occurs every minute is logged. */
     private List<Integer> logged(int fromMinute, int toMinute) {
         return IntStream.range(fromMinute, toMinute)
-                .filter(minute -> backoff.takeDue(TimeUnit.MINUTES.toNanos(minute)))
+                .filter(minute -> backoff.shouldLog(TimeUnit.MINUTES.toNanos(minute)))
                 .boxed()
                 .toList();
     }

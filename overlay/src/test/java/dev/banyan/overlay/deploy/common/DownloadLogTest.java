@@ -15,14 +15,14 @@ class DownloadLogTest {
 
     private void fail(int times, String cause) {
         for (int i = 0; i < times; i++) {
-            log.ended(i, "app", Optional.of(cause));
+            log.downloadEnded(i, "app", Optional.of(cause));
         }
     }
 
     @Test
     void failuresThatARetryRepairsCauseNoWarning() {
         fail(2, "the source has left");
-        log.ended(2, "app", Optional.empty());
+        log.downloadEnded(2, "app", Optional.empty());
         fail(2, "the source has left");
 
         assertThat(lines.warnings()).isEmpty();

@@ -23,7 +23,7 @@ class AuxiliaryExpiryTest {
     private String selector = "";
 
     private static String digest(String content) {
-        return Sha256.of(content.getBytes(StandardCharsets.UTF_8));
+        return Sha256.prefixedHex(content.getBytes(StandardCharsets.UTF_8));
     }
 
     private PushedImage push(String tag, String content) {
@@ -55,11 +55,11 @@ class AuxiliaryExpiryTest {
                         ? Optional.empty()
                         : Optional.of(children.getOrDefault(image, List.of()).contains(digest)),
                 needed::contains);
-        return expiry.after(new ImageCatalog(images).withAuxiliary("shop"), List.of(removed), selector, 2);
+        return expiry.alsoExpiring(new ImageCatalog(images).withAuxiliary("shop"), List.of(removed), selector, 2);
     }
 
     private void passGrace() {
-        nowMillis += AuxiliaryExpiry.GRACE.toMillis() + 1;
+        nowMillis += AuxiliaryExpiry.ORPHAN_GRACE_PERIOD.toMillis() + 1;
     }
 
     @Test

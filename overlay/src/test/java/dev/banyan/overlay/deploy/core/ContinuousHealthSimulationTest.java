@@ -109,11 +109,11 @@ class ContinuousHealthSimulationTest extends FleetScenario {
         Generation finished = fleet.head();
         breakService(second);
         fleet.run(600);
-        assertThat(fleet.status().with(Report.Flag.UNHEALTHY)).containsExactly(second.name);
+        assertThat(fleet.status().membersWith(Report.Flag.UNHEALTHY)).containsExactly(second.name);
         assertThat(fleet.head()).isEqualTo(finished);
         assertThat(second.hookRuns).containsExactly("good1");
         second.outageNanos = Machine.NEVER;
         fleet.run(15);
-        assertThat(fleet.status().in(Report.State.CURRENT)).hasSize(3);
+        assertThat(fleet.status().membersIn(Report.State.CURRENT)).hasSize(3);
     }
 }

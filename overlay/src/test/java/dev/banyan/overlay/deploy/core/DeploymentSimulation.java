@@ -174,7 +174,7 @@ final class DeploymentSimulation {
             Report report = member.respond(environment, selector, scope);
             reports.put(
                     member.name,
-                    position.map(asked -> asked.describe(report, member.ledger(environment)))
+                    position.map(asked -> asked.addComparisonTo(report, member.ledger(environment)))
                             .orElse(report));
             sites.put(member.name, member.site);
         }
@@ -188,7 +188,7 @@ final class DeploymentSimulation {
 
     /** The response of a driver that is running. */
     Survey surveyDriver(String driver) {
-        Report report = Report.of(Report.State.OTHER, "").with(Report.Flag.DRIVES, true);
+        Report report = Report.of(Report.State.OTHER, "").withFlagIf(Report.Flag.DRIVES, true);
         return new Survey(new TreeMap<>(Map.of(driver, report)), List.of(), Map.of(), (name, selector) -> false);
     }
 
@@ -220,14 +220,14 @@ final class DeploymentSimulation {
         Content accepted = recipient
                 .follower
                 .downloads()
-                .accept(wanted -> wanted.digest().equals(content.digest()))
+                .acceptTransfer(wanted -> wanted.digest().equals(content.digest()))
                 .orElseThrow();
         recipient.later(3000, () -> {
             boolean arrived = source.life() == life && source.side == recipient.side;
             if (arrived) {
                 recipient.versions.add(content.version());
             }
-            recipient.follower.received(
+            recipient.follower.transferEnded(
                     recipient.now(),
                     accepted,
                     source.name,
@@ -273,7 +273,7 @@ final class DeploymentSimulation {
             return true;
         }
         boolean cutOff =
-                2 * survey.targets().size() < generation.progress().targets().known();
+                2 * survey.targets().size() < generation.progress().targets().knownCount();
         if (issued.putIfAbsent(generation.id(), new Issued(generation, known, nowNanos, cutOff)) != null) {
             resumed.add(generation.id());
         }
@@ -358,8 +358,10 @@ final class DeploymentSimulation {
         SimulatedMember operator = members.get(0);
         for (int round = 0; round < 8; round++) {
             run(Duration.ofSeconds(round == 0 ? 5 : 90));
-            Generation head =
-                    operator.ledger.live().filter(one -> !one.phase().isFinal()).orElse(null);
+            Generation head = operator.ledger
+                    .liveHead()
+                    .filter(one -> !one.phase().isFinal())
+                    .orElse(null);
             if (head == null) {
                 break;
             }
@@ -393,7 +395,7 @@ final class DeploymentSimulation {
                     .as("100 times the targets that confirmed %s after %s", version, before)
                     .isGreaterThanOrEqualTo(
                             generation.intent().strategy().gate().minReachable()
-                                    * generation.progress().targets().known());
+                                    * generation.progress().targets().knownCount());
         }
         reachedBy(author).forEach(member -> after(1000, () -> pull(member)));
     }

@@ -178,7 +178,7 @@ class DeploymentSimulationTest {
             assertThat(healthy)
                     .filteredOn(member -> member.installed
                             .orElseThrow()
-                            .is(DeploymentSimulation.content("good-old"), Installed.Outcome.PENDING))
+                            .matches(DeploymentSimulation.content("good-old"), Installed.Outcome.PENDING))
                     .hasSizeLessThanOrEqualTo(2);
             return healthy.stream().allMatch(member -> member.current.equals("good-old"));
         });

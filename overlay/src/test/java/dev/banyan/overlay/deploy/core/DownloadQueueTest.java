@@ -10,21 +10,21 @@ class DownloadQueueTest {
 
     @Test
     void aDownloadKeepsTheTurnUntilItEnds() {
-        assertThat(queue.take(0, "a")).isTrue();
-        queue.receiving("a");
+        assertThat(queue.requestTurn(0, "a")).isTrue();
+        queue.downloadStarted("a");
 
-        assertThat(queue.take(10 * DownloadQueue.TURN_NANOS, "b")).isFalse();
+        assertThat(queue.requestTurn(10 * DownloadQueue.TURN_NANOS, "b")).isFalse();
         assertThat(queue.leave(10 * DownloadQueue.TURN_NANOS, "a")).isTrue();
         assertThat(queue.hasTurn("b")).isTrue();
     }
 
     @Test
     void anImageThatNobodyOffersDoesNotBlockTheOthers() {
-        queue.take(0, "lost");
+        queue.requestTurn(0, "lost");
 
-        assertThat(queue.take(1, "b")).isFalse();
-        assertThat(queue.take(DownloadQueue.TURN_NANOS, "b")).isTrue();
-        assertThat(queue.take(DownloadQueue.TURN_NANOS + 1, "lost")).isFalse();
+        assertThat(queue.requestTurn(1, "b")).isFalse();
+        assertThat(queue.requestTurn(DownloadQueue.TURN_NANOS, "b")).isTrue();
+        assertThat(queue.requestTurn(DownloadQueue.TURN_NANOS + 1, "lost")).isFalse();
     }
 
     @Test
@@ -50,7 +50,7 @@ class DownloadQueueTest {
     }
 
     private void enter(String name, String... layers) {
-        queue.take(0, name);
-        queue.identify(0, name, Set.of(layers));
+        queue.requestTurn(0, name);
+        queue.setLayers(0, name, Set.of(layers));
     }
 }

@@ -14,7 +14,7 @@ class DownloadsTest {
     private final Downloads downloads = new Downloads();
 
     private void lack(Content... versions) {
-        downloads.want(0, List.of(versions), content -> Need.LACKING);
+        downloads.setWanted(0, List.of(versions), content -> Need.LACKING);
     }
 
     private Optional<Need> need(long nowNanos, Content content) {
@@ -23,33 +23,33 @@ class DownloadsTest {
 
     @Test
     void onlyALackingVersionIsAcceptedAndOnlyOnce() {
-        downloads.want(0, List.of(NEW, OLD), content -> content.equals(NEW) ? Need.LACKING : Need.NONE);
+        downloads.setWanted(0, List.of(NEW, OLD), content -> content.equals(NEW) ? Need.LACKING : Need.NONE);
 
-        assertThat(downloads.accept(OLD::equals)).isEmpty();
-        assertThat(downloads.accept(NEW::equals)).contains(NEW);
-        assertThat(downloads.accept(NEW::equals)).isEmpty();
+        assertThat(downloads.acceptTransfer(OLD::equals)).isEmpty();
+        assertThat(downloads.acceptTransfer(NEW::equals)).contains(NEW);
+        assertThat(downloads.acceptTransfer(NEW::equals)).isEmpty();
     }
 
     @Test
     void anArrivedVersionIsNotLackingBeforeItsInspection() {
         lack(NEW);
-        downloads.accept(NEW::equals);
-        downloads.received(0, NEW, "holder", Optional.empty());
+        downloads.acceptTransfer(NEW::equals);
+        downloads.transferEnded(0, NEW, "holder", Optional.empty());
 
         assertThat(need(0, NEW)).contains(Need.UNDECIDED);
-        assertThat(downloads.accept(NEW::equals)).isEmpty();
+        assertThat(downloads.acceptTransfer(NEW::equals)).isEmpty();
     }
 
     @Test
     void aTransferOutlivesTheNeedForItsVersion() {
         lack(OLD);
-        downloads.accept(OLD::equals);
+        downloads.acceptTransfer(OLD::equals);
         lack(NEW);
 
         assertThat(need(0, OLD)).contains(Need.RECEIVING);
         assertThat(downloads.requestNext(0)).contains(NEW);
 
-        downloads.received(0, OLD, "holder", Optional.empty());
+        downloads.transferEnded(0, OLD, "holder", Optional.empty());
         lack(NEW);
         assertThat(need(0, OLD)).isEmpty();
     }
@@ -58,7 +58,7 @@ class DownloadsTest {
     void versionsWithTheSameFilesShareOneDownload() {
         Content shared = NEW.withShared(List.of("logs"));
         lack(NEW, shared);
-        downloads.accept(any -> true);
+        downloads.acceptTransfer(any -> true);
 
         assertThat(need(0, NEW)).contains(Need.RECEIVING);
         assertThat(need(0, shared)).contains(Need.RECEIVING);
@@ -69,9 +69,9 @@ class DownloadsTest {
         lack(NEW, OLD);
 
         assertThat(downloads.requestNext(0)).contains(NEW);
-        assertThat(downloads.requestNext(Downloads.REQUEST_NANOS)).contains(OLD);
-        downloads.accept(OLD::equals);
-        assertThat(downloads.requestNext(2 * Downloads.REQUEST_NANOS)).isEmpty();
+        assertThat(downloads.requestNext(Downloads.REQUEST_INTERVAL_NANOS)).contains(OLD);
+        downloads.acceptTransfer(OLD::equals);
+        assertThat(downloads.requestNext(2 * Downloads.REQUEST_INTERVAL_NANOS)).isEmpty();
     }
 
     @Test
@@ -79,14 +79,14 @@ class DownloadsTest {
         lack(NEW);
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThat(downloads.failure(NEW)).isEmpty();
-            downloads.accept(NEW::equals);
-            downloads.received(0, NEW, "holder", Optional.of("the disk is full"));
+            downloads.acceptTransfer(NEW::equals);
+            downloads.transferEnded(0, NEW, "holder", Optional.of("the disk is full"));
         }
 
         assertThat(downloads.failure(NEW)).contains("the disk is full");
         assertThat(need(1, NEW)).contains(Need.NONE);
 
-        downloads.retry(1, NEW::equals);
+        downloads.resetAttempts(1, NEW::equals);
         assertThat(downloads.failure(NEW)).isEmpty();
         assertThat(need(1, NEW)).contains(Need.LACKING);
     }

@@ -112,7 +112,7 @@ final class Fleet {
 
     boolean promote(String from, String selector, Strategy strategy) {
         Commands source = new Commands("app", console.name, console.ledger(from), world.survey(console, from));
-        return deploy(() -> source.promoted(Optional.empty()), selector, strategy, false);
+        return deploy(() -> source.versionToPromote(Optional.empty()), selector, strategy, false);
     }
 
     private boolean deploy(Supplier<Assignment> origin, String selector, Strategy strategy, boolean supersede) {

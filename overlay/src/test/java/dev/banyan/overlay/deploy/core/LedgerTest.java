@@ -99,6 +99,8 @@ class LedgerTest {
                             .progress()));
         }
 
-        assertThat(ledger.retained()).extracting(Content::version).containsExactlyInAnyOrder("worse", "three", "two");
+        assertThat(ledger.retainedVersions())
+                .extracting(Content::version)
+                .containsExactlyInAnyOrder("worse", "three", "two");
     }
 }

@@ -105,7 +105,7 @@ class LifecycleHookSimulationTest extends FleetScenario {
         first.migration = Machine.Hook.HANGS;
         startMigration();
         rollback(NOW, 60);
-        assertThat(fleet.status().with(Report.Flag.MIGRATING)).containsExactly(first.name);
+        assertThat(fleet.status().membersWith(Report.Flag.MIGRATING)).containsExactly(first.name);
         assertAllServe("good1");
     }
 

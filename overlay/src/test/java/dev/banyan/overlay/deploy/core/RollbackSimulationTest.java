@@ -129,7 +129,7 @@ class RollbackSimulationTest extends FleetScenario {
         rollback(Rollback.Request.PREVIOUS, 30);
         Generation rollback = fleet.head();
         rollback(Rollback.Request.PREVIOUS, 30);
-        assertThat(fleet.status().with(Report.Flag.STRANDED)).containsExactly(first.name);
+        assertThat(fleet.status().membersWith(Report.Flag.STRANDED)).containsExactly(first.name);
         assertThat(fleet.head()).isEqualTo(rollback);
     }
 
@@ -191,7 +191,7 @@ class RollbackSimulationTest extends FleetScenario {
         fleet.world.members.forEach(member -> member.versions.clear());
         SimulatedMember added = fleet.add(LIVE, "zone=a");
         fleet.run(150);
-        assertThat(fleet.status().in(Report.State.WAITING)).containsExactly(added.name);
+        assertThat(fleet.status().membersIn(Report.State.WAITING)).containsExactly(added.name);
         deploy("good2", LIVE);
         assertAllServe("good2");
     }
@@ -236,7 +236,7 @@ class RollbackSimulationTest extends FleetScenario {
         deploy("good1", LIVE);
         deploy("good2", LIVE);
         fleet.relabel(first, LIVE, "zone=c");
-        assertThat(fleet.status().with(Report.Flag.OVERLAP)).containsExactly(first.name);
+        assertThat(fleet.status().membersWith(Report.Flag.OVERLAP)).containsExactly(first.name);
         rollback(Rollback.Request.PREVIOUS, 60);
         fleet.stop(first);
         deploy("good3", LIVE);

@@ -22,7 +22,7 @@ class SelectorsTest {
                 assertThat(Selectors.implies(one, other))
                         .as("%s implies %s", one, other)
                         .isEqualTo(!matches.contains(false));
-                assertThat(Selectors.contradict(one, other))
+                assertThat(Selectors.areDisjoint(one, other))
                         .as("%s contradicts %s", one, other)
                         .isEqualTo(!matches.contains(true));
             }

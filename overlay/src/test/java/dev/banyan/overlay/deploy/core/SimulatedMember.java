@@ -166,7 +166,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
         Report report = matches
                 ? follower.snapshot(now()).respond(environment, selector, scope)
                 : Report.of(Report.State.OTHER, "");
-        return drives(environment) ? report.with(Report.Flag.DRIVES, true) : report;
+        return drives(environment) ? report.withFlagIf(Report.Flag.DRIVES, true) : report;
     }
 
     private void write(String environment, Generation generation) {
@@ -185,7 +185,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     private void drive(String environment, Generation started) {
-        if (started.phase().isWatched()) {
+        if (started.phase().needsDriver()) {
             Driver driver = new Driver(world.deployers);
             drivers.put(environment, driver);
             standbys.remove(environment);
@@ -196,7 +196,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     private void drive(String environment, Driver driver, Generation started) {
         poll(environment, survey -> {
             Generation head = ledger(environment).head().orElseThrow();
-            if (driver.equals(drivers.get(environment)) && head.isDrivenAs(started)) {
+            if (driver.equals(drivers.get(environment)) && head.hasSameDriverAs(started)) {
                 survey.flatMap(fresh -> driver.step(now(), head, fresh))
                         .ifPresent(next -> write(environment, head.with(next)));
                 drive(environment, driver, started);
@@ -208,7 +208,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     private Optional<Generation> unfinished(String environment) {
-        return ledger(environment).live().filter(head -> head.phase().isWatched());
+        return ledger(environment).liveHead().filter(head -> head.phase().needsDriver());
     }
 
     private void standBy(String environment) {
@@ -275,7 +275,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     public void inspect(long number, Content content, boolean verify) {
         later(
                 100,
-                () -> follower.inspected(
+                () -> follower.inspectionEnded(
                         number,
                         new Inspection(
                                 versions.contains(content.version())
@@ -294,11 +294,11 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     @Override
-    public void permit(Permits.Request request) {
+    public void requestPermit(Permits.Request request) {
         SimulatedMember root = world.rootOf(this);
         Permits.Reply reply = root.permits.handle(root.now(), request);
         if (world.random.nextInt(10) > 0) {
-            later(50, () -> follower.permitted(now(), request, reply));
+            later(50, () -> follower.permitReplied(now(), request, reply));
         }
     }
 
@@ -312,7 +312,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     public void activate(Installed next, Intent intent) {
         String version = next.content().version();
         Generation head = ledger(follower.stored().environment()).head().orElseThrow();
-        inWave = head.admits(name)
+        inWave = head.isInOpenWave(name)
                         && head.intent().desired().equals(next.content())
                         && !next.content().equals(head.intent().stable().orElse(null))
                 ? head.token()
@@ -329,7 +329,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
                 current = version;
             }
             if (next.run().isEmpty() || hookResults.containsKey(next.run())) {
-                follower.activated(now(), result(hookResults.getOrDefault(next.run(), true)));
+                follower.activationStepEnded(now(), result(hookResults.getOrDefault(next.run(), true)));
             } else {
                 restartService(next.run());
             }
@@ -359,7 +359,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
                 hooks++;
                 busyNanos = world.nowNanos;
                 effect.accept(passed);
-                follower.activated(now(), result(passed));
+                follower.activationStepEnded(now(), result(passed));
             }
         };
         kill = () -> later(100, () -> end.accept(false));
@@ -391,7 +391,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     @Override
-    public void cancel() {
+    public void cancelHook() {
         cancelled = true;
         kill.run();
     }
@@ -405,12 +405,12 @@ final class SimulatedMember extends Machine implements Follower.Actions {
             if (passed) {
                 world.observer.migrated(intent.id());
             }
-            follower.migrated(result(passed), behaviour != Hook.HANGS);
+            follower.migrationEnded(result(passed), behaviour != Hook.HANGS);
         });
     }
 
     @Override
-    public void check(long number, Installed next, Intent intent) {
+    public void checkHealth(long number, Installed next, Intent intent) {
         later(100, () -> {
             boolean passed = world.passes(current) && world.nowNanos < outageNanos && lostProbes == 0;
             lostProbes = Math.max(0, lostProbes - 1);
@@ -419,7 +419,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
                 failedSinceDrain = true;
                 busyNanos = Math.max(busyNanos, world.nowNanos);
             }
-            follower.checked(now(), number, result(passed));
+            follower.healthCheckEnded(now(), number, result(passed));
         });
     }
 
@@ -428,7 +428,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     @Override
-    public void forget(boolean deleteFiles) {
+    public void forgetDeployment(boolean deleteFiles) {
         installed = Optional.empty();
         if (deleteFiles) {
             current = "";

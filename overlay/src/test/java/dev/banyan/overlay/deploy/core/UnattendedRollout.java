@@ -186,6 +186,6 @@ final class UnattendedRollout implements DeploymentSimulation.Observer {
         Progress.Turn turn = waves.get(earlier.size()).turn();
         assertThat(earlier)
                 .as("the waves before the one that admits %s", member.name)
-                .allMatch(wave -> Progress.Turn.DRIVERS.compare(wave.turn(), turn) <= 0);
+                .allMatch(wave -> Progress.Turn.DRIVER_ORDER.compare(wave.turn(), turn) <= 0);
     }
 }

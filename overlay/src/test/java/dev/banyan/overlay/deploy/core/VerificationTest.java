@@ -30,49 +30,52 @@ class VerificationTest {
     @EnumSource(names = {"BEHIND", "ACTIVATING"})
     void aMemberThatCannotVerifyYetIsAwaitedAndAskedAgain(State state) {
         Survey starting = with(Report.of(state, ""));
-        verification.requested(starting);
+        verification.recordResponses(starting);
 
         assertThat(verification.isFinished(1, starting)).isFalse();
-        assertThat(verification.due(1, starting)).isEmpty();
+        assertThat(verification.membersToAskAgain(1, starting)).isEmpty();
         assertThat(verification.isFinished(2, BOTH_CURRENT)).isFalse();
-        assertThat(verification.due(2, BOTH_CURRENT)).containsExactly("late");
+        assertThat(verification.membersToAskAgain(2, BOTH_CURRENT)).containsExactly("late");
 
-        verification.requested(BOTH_CURRENT);
+        verification.recordResponses(BOTH_CURRENT);
 
         assertThat(verification.isFinished(3, BOTH_CURRENT)).isTrue();
-        assertThat(verification.result(BOTH_CURRENT).in(State.CURRENT)).containsExactly("late", "prompt");
+        assertThat(verification.withUnverifiedAsSilent(BOTH_CURRENT).membersIn(State.CURRENT))
+                .containsExactly("late", "prompt");
     }
 
     @Test
     void aMemberThatStaysBehindIsReportedAtTheDeadline() {
         Survey behind = with(Report.of(State.BEHIND, ""));
-        verification.requested(behind);
+        verification.recordResponses(behind);
 
         assertThat(verification.isFinished(DEADLINE, behind)).isTrue();
-        assertThat(verification.result(behind).in(State.BEHIND)).containsExactly("late");
+        assertThat(verification.withUnverifiedAsSilent(behind).membersIn(State.BEHIND))
+                .containsExactly("late");
     }
 
     @Test
     void anOfflineMemberIsNotAwaited() {
-        verification.requested(ONE_SILENT);
+        verification.recordResponses(ONE_SILENT);
 
         assertThat(verification.isFinished(1, ONE_SILENT)).isTrue();
     }
 
     @Test
     void aMemberThatNeverTookUpTheRequestDoesNotPassAsVerified() {
-        verification.requested(ONE_SILENT);
+        verification.recordResponses(ONE_SILENT);
 
         assertThat(verification.isFinished(DEADLINE, BOTH_CURRENT)).isTrue();
-        assertThat(verification.result(BOTH_CURRENT).in(State.CURRENT)).containsExactly("prompt");
-        assertThat(verification.result(BOTH_CURRENT).silent()).containsExactly("late");
+        assertThat(verification.withUnverifiedAsSilent(BOTH_CURRENT).membersIn(State.CURRENT))
+                .containsExactly("prompt");
+        assertThat(verification.withUnverifiedAsSilent(BOTH_CURRENT).silent()).containsExactly("late");
     }
 
     @Test
     void readingFilesMayOutlastTheDeadline() {
-        verification.requested(BOTH_CURRENT);
+        verification.recordResponses(BOTH_CURRENT);
 
-        assertThat(verification.isFinished(2 * DEADLINE, with(CURRENT.with(Report.Flag.VERIFYING, true))))
+        assertThat(verification.isFinished(2 * DEADLINE, with(CURRENT.withFlagIf(Report.Flag.VERIFYING, true))))
                 .isFalse();
     }
 }

@@ -16,7 +16,8 @@ class WavePlannerTest {
         SortedMap<String, Report> reports = new TreeMap<>();
         Stream.of(names)
                 .forEach(name -> reports.put(
-                        name, Report.of(Report.State.STAGED, "").with(Report.Flag.CHECKED, !name.equals("ap-ci"))));
+                        name,
+                        Report.of(Report.State.STAGED, "").withFlagIf(Report.Flag.CHECKED, !name.equals("ap-ci"))));
         Strategy strategy = new Strategy(
                 canary,
                 batch,
@@ -26,7 +27,7 @@ class WavePlannerTest {
                 bySite,
                 new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, true, 50),
                 1);
-        return WavePlanner.all(
+        return WavePlanner.allWaves(
                 strategy,
                 new Survey(
                         reports,

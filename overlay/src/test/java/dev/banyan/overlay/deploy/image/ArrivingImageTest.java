@@ -16,7 +16,7 @@ class ArrivingImageTest {
         for (int chunk = 0; chunk < 3; chunk++) {
             clock.addAndGet(STALL_NANOS - 1);
             assertThat(image.isStarting()).isTrue();
-            image.progressed();
+            image.onProgress();
         }
     }
 
@@ -25,14 +25,14 @@ class ArrivingImageTest {
         clock.addAndGet(STALL_NANOS);
         assertThat(image.isStarting()).isFalse();
 
-        image.progressed();
+        image.onProgress();
         assertThat(image.isStarting()).isTrue();
     }
 
     @Test
     void pullsDoNotWaitForADownloadThatHasEnded() {
         image.end();
-        image.progressed();
+        image.onProgress();
 
         assertThat(image.isStarting()).isFalse();
     }

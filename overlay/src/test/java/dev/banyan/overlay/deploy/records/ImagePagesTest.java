@@ -54,7 +54,7 @@ class ImagePagesTest {
 
     private void write(String author, List<PushedImage> added, List<PushedImage> removed) {
         new ImagePages(records)
-                .change(
+                .pagesToWrite(
                         author,
                         added,
                         removed,
@@ -147,7 +147,7 @@ class ImagePagesTest {
         build("bad", 9, "prod");
         List<PushedImage> named = catalog().named("shop", Sha256.PREFIX + Sha256.hex("bad"));
 
-        write("operator", catalog().untagged(named.subList(1, 3), named, "operator", () -> ++pushes), named);
+        write("operator", catalog().untaggedEntries(named.subList(1, 3), named, "operator", () -> ++pushes), named);
 
         assertThat(currentTags())
                 .containsExactly(AuxiliaryImages.untaggedTag(named.get(1).digest()), "1.0");
@@ -263,7 +263,7 @@ class ImagePagesTest {
     @Test
     void aPushFollowsEarlierOnesWhateverItsClockSays() {
         PushedImage earlier = push("ci", "latest", "", false);
-        assertThat(catalog().nextMillis(0)).isGreaterThan(earlier.push().millis());
+        assertThat(catalog().nextPushMillis(0)).isGreaterThan(earlier.push().millis());
     }
 
     @Test

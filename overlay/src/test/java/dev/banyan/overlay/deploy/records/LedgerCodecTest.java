@@ -291,7 +291,7 @@ public class LedgerCodecTest {
         assertThat(read.generations()).hasSize(20);
         assertThat(progress.waves())
                 .isEqualTo(ledger.head().orElseThrow().progress().waves());
-        assertThat(progress.targets().known()).isEqualTo(10_000);
+        assertThat(progress.targets().knownCount()).isEqualTo(10_000);
         assertThat(progress.targets().missed().values())
                 .filteredOn(missed -> missed == 1)
                 .hasSize(3);

@@ -79,7 +79,9 @@ class LedgerIndexTest {
         assertThat(index.names("main"))
                 .contains("shop")
                 .doesNotContain("preview-0")
-                .allMatch(name ->
-                        index.ledgers("main", name, id -> true).get("").live().isEmpty());
+                .allMatch(name -> index.ledgers("main", name, id -> true)
+                        .get("")
+                        .liveHead()
+                        .isEmpty());
     }
 }

@@ -66,7 +66,7 @@ class BulkCodecTest {
             ByteBuf payload = encoded.payload();
             assertThat(codec.decode(encoded)).isEqualTo(new DecodedFrame.Control(frame));
             assertThat(payload.readerIndex()).isZero();
-            assertThat(BulkFrameSizes.control(frame)).isEqualTo(payload.readableBytes());
+            assertThat(BulkFrameSizes.controlFrameBytes(frame)).isEqualTo(payload.readableBytes());
             assertThat(payload.release()).isTrue();
         }
     }
@@ -89,14 +89,15 @@ class BulkCodecTest {
 
     @Test
     void theSimulatorCountsWhatIsAroundChunksAndPages() {
-        assertThat(BulkFrameSizes.chunk(16_384))
+        assertThat(BulkFrameSizes.chunkFrameBytes(16_384))
                 .isEqualTo(number(0).writeZero(16_384).readableBytes());
-        assertThat(BulkFrameSizes.page(45 * 32)).isEqualTo(page(4, 45 * 32).readableBytes());
+        assertThat(BulkFrameSizes.pageFrameBytes(45 * 32))
+                .isEqualTo(page(4, 45 * 32).readableBytes());
     }
 
     private static ByteBuf page(int page, int bytes) {
         ByteBuf frame = number(page).writeZero(bytes);
-        return frame.writeInt(BulkCodec.pageCheck(frame.nioBuffer()));
+        return frame.writeInt(BulkCodec.pageChecksum(frame.nioBuffer()));
     }
 
     @Test
@@ -158,7 +159,7 @@ class BulkCodecTest {
 
     @Test
     void framesOfALaterVersionAreNotKnown() {
-        assertThat(IntStream.range(BulkCodec.HAVE, 64).filter(BulkCodec::knows))
+        assertThat(IntStream.range(BulkCodec.HAVE, 64).filter(BulkCodec::supportsFrameType))
                 .containsExactly(32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 48, 49, 50);
     }
 

@@ -32,10 +32,10 @@ class BulkSettingsTest {
     void theEventLoopVerifiesLargerChunksOnlyOfSmallFiles() {
         BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
 
-        assertThat(settings.checksAtOnce(1L << 30, 64 << 10)).isTrue();
-        assertThat(settings.checksAtOnce(64 << 20, 256 << 10)).isTrue();
-        assertThat(settings.checksAtOnce(64 << 20, 512 << 10)).isFalse();
-        assertThat(settings.checksAtOnce(80 << 20, 256 << 10)).isFalse();
+        assertThat(settings.verifiesOnEventLoop(1L << 30, 64 << 10)).isTrue();
+        assertThat(settings.verifiesOnEventLoop(64 << 20, 256 << 10)).isTrue();
+        assertThat(settings.verifiesOnEventLoop(64 << 20, 512 << 10)).isFalse();
+        assertThat(settings.verifiesOnEventLoop(80 << 20, 256 << 10)).isFalse();
     }
 
     @Test

@@ -18,12 +18,14 @@ class ChunkFragmentsTest {
     @Test
     void controlFramesPassWhileAChunkIsReassembled() {
         assertThat(fragments.add(frame(BulkCodec.FRAGMENT, "abc"))).isNull();
-        assertThat(fragments.concerns(frame(BulkCodec.HAVE_MAP, ""))).isFalse();
+        assertThat(fragments.isPartOfFragmentedChunk(frame(BulkCodec.HAVE_MAP, "")))
+                .isFalse();
 
         Frame whole = fragments.add(frame(BulkCodec.COMPRESSED_CHUNK, "de"));
 
         assertThat(whole).isEqualTo(frame(BulkCodec.COMPRESSED_CHUNK, "abcde"));
-        assertThat(fragments.concerns(frame(BulkCodec.CHUNK, "f"))).isFalse();
+        assertThat(fragments.isPartOfFragmentedChunk(frame(BulkCodec.CHUNK, "f")))
+                .isFalse();
         whole.release();
     }
 
@@ -31,8 +33,8 @@ class ChunkFragmentsTest {
     void fragmentsCannotExceedAChunk() {
         assertThat(fragments.add(frame(BulkCodec.FRAGMENT, "1234567"))).isNull();
 
-        assertThat(fragments.fits(frame(BulkCodec.CHUNK, "8"))).isTrue();
-        assertThat(fragments.fits(frame(BulkCodec.CHUNK, "89"))).isFalse();
+        assertThat(fragments.hasRoomFor(frame(BulkCodec.CHUNK, "8"))).isTrue();
+        assertThat(fragments.hasRoomFor(frame(BulkCodec.CHUNK, "89"))).isFalse();
         fragments.close();
     }
 }

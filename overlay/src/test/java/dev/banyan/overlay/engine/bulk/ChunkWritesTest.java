@@ -58,7 +58,7 @@ class ChunkWritesTest {
     }
 
     private ChunkWrites writes(long togetherBytes, long withinNanos) {
-        pages.keep(0, pages.frameOf(0, new byte[header.pageBytes(0)]));
+        pages.hold(0, pages.encode(0, new byte[header.pageBytes(0)]));
         return new ChunkWrites(
                 header,
                 TransferFile.copy(
@@ -73,7 +73,7 @@ class ChunkWritesTest {
                 pages,
                 told::add,
                 told::add,
-                new ChunkWrites.Pace(togetherBytes, withinNanos),
+                new ChunkWrites.BatchLimits(togetherBytes, withinNanos),
                 loop,
                 System::nanoTime);
     }
@@ -83,7 +83,7 @@ class ChunkWritesTest {
         ByteBuf frame = Unpooled.buffer().writeInt(index).writeZero(CHUNK_BYTES);
         return loop.submit(() -> {
                     writes.add(index, frame, last);
-                    return disk.pending();
+                    return disk.pendingCount();
                 })
                 .get(SOON.toSeconds(), TimeUnit.SECONDS);
     }

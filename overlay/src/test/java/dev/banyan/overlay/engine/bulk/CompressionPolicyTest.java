@@ -12,19 +12,19 @@ class CompressionPolicyTest {
 
     private boolean paysAfterASecondAt(long bitsPerSecond, int chunkBytes) {
         for (long end = nowNanos + 1_000_000_000; nowNanos < end; ) {
-            policy.sent(chunkBytes);
-            policy.linkFull(nowNanos, 1, true);
+            policy.recordSent(chunkBytes);
+            policy.setLinkFull(nowNanos, 1, true);
             nowNanos += chunkBytes * 8_000_000_000L / bitsPerSecond;
-            policy.linkFull(nowNanos, 1, false);
+            policy.setLinkFull(nowNanos, 1, false);
         }
-        return policy.paysOn(false, NO_LIMIT);
+        return policy.isWorthCompressing(false, NO_LIMIT);
     }
 
     @Test
     void aSiteBorderOrALowLimitNeedsNoMeasurement() {
-        assertThat(policy.paysOn(true, NO_LIMIT)).isTrue();
-        assertThat(policy.paysOn(false, 20_000_000)).isTrue();
-        assertThat(policy.paysOn(false, 1_000_000_000)).isFalse();
+        assertThat(policy.isWorthCompressing(true, NO_LIMIT)).isTrue();
+        assertThat(policy.isWorthCompressing(false, 20_000_000)).isTrue();
+        assertThat(policy.isWorthCompressing(false, 1_000_000_000)).isFalse();
     }
 
     @Test
@@ -37,8 +37,8 @@ class CompressionPolicyTest {
 
     @Test
     void anIdleLinkIsNotSlow() {
-        policy.linkFull(0, 1, false);
-        policy.linkFull(60_000_000_000L, 1, true);
+        policy.setLinkFull(0, 1, false);
+        policy.setLinkFull(60_000_000_000L, 1, true);
         assertThat(policy.areLinksSlow()).isFalse();
     }
 
@@ -56,9 +56,9 @@ class CompressionPolicyTest {
     private int attempts(int chunks, int chunkBytes, boolean compressible) {
         int attempts = 0;
         for (int i = 0; i < chunks; i++) {
-            if (policy.attemptsNext()) {
+            if (policy.tryAcquireAttempt()) {
                 attempts++;
-                policy.attempted(chunkBytes, compressible);
+                policy.recordAttempt(chunkBytes, compressible);
             }
         }
         return attempts;

@@ -57,7 +57,7 @@ class DiskQueueTest {
             pool.offer(() -> awaitQuietly(go));
         }
         loop.execute(() -> queue.run(() -> 7, done::complete, done::completeExceptionally));
-        loop.submit(() -> assertThat(queue.pending()).isEqualTo(1)).get();
+        loop.submit(() -> assertThat(queue.pendingCount()).isEqualTo(1)).get();
         go.countDown();
         assertThat(done.get(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(7);
     }
@@ -117,7 +117,7 @@ class DiskQueueTest {
         go.countDown();
         idle.get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(told).containsExactlyInAnyOrder("ran", "ran", "the node is stopping", "the node is stopping");
-        assertThat(pool.awaitEnd(SOON)).isTrue();
+        assertThat(pool.awaitTermination(SOON)).isTrue();
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -53,7 +53,7 @@ class PageHasherTest {
 
     private Path path;
     private TransferHeader header;
-    private OriginalWatch watch;
+    private ChangeTrackingReader watch;
     private TransferFile file;
     private Pages pages;
 
@@ -90,8 +90,8 @@ class PageHasherTest {
         open(false);
 
         assertThat(header.pageCount()).isZero();
-        assertThat(pages.fileDigest()).isEmpty();
-        file.checkOriginal(pages);
+        assertThat(pages.computeFileDigest()).isEmpty();
+        file.requireOriginalUnchanged(pages);
     }
 
     @Test
@@ -117,7 +117,7 @@ class PageHasherTest {
         Files.delete(path);
 
         hash(0, header.pageCount());
-        file.checkOriginal(pages);
+        file.requireOriginalUnchanged(pages);
     }
 
     @ParameterizedTest
@@ -127,12 +127,12 @@ class PageHasherTest {
         flush();
         hash(0, header.pageCount());
         rewrite();
-        file.checkOriginal(pages);
+        file.requireOriginalUnchanged(pages);
 
         content[0] ^= 1;
         rewrite();
 
-        assertChanged(() -> file.checkOriginal(pages), "changed while it was being sent");
+        assertChanged(() -> file.requireOriginalUnchanged(pages), "changed while it was being sent");
     }
 
     @ParameterizedTest
@@ -148,7 +148,7 @@ class PageHasherTest {
         }
         hash(1, header.pageCount());
 
-        assertChanged(() -> file.checkOriginal(pages), "changed while it was being sent");
+        assertChanged(() -> file.requireOriginalUnchanged(pages), "changed while it was being sent");
     }
 
     @ParameterizedTest
@@ -161,7 +161,7 @@ class PageHasherTest {
         hash(0, header.pageCount());
         mapping.put(0, (byte) ~content[0]);
 
-        assertChanged(() -> file.checkOriginal(pages), "was being sent");
+        assertChanged(() -> file.requireOriginalUnchanged(pages), "was being sent");
     }
 
     @ParameterizedTest
@@ -173,7 +173,7 @@ class PageHasherTest {
         flush();
         hash(1, header.pageCount());
 
-        assertThat(watch.doubtfulBytes()).isEqualTo((long) header.pageChunks(0) * CHUNK_BYTES);
+        assertThat(watch.bytesToRecheck()).isEqualTo((long) header.chunkCountOfPage(0) * CHUNK_BYTES);
     }
 
     @Test
@@ -208,19 +208,20 @@ class PageHasherTest {
                 1,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        watch = new OriginalWatch(source);
+        watch = new ChangeTrackingReader(source);
         file = TransferFile.original(header, watch, UnpooledByteBufAllocator.DEFAULT);
         pages = new Pages(header);
     }
 
     private void hash(int firstPage, int endPage) throws IOException {
         for (int page = firstPage; page < endPage; page++) {
-            pages.keep(page, pages.build(page, new PageHasher(header, file, page).hash()));
+            pages.hold(
+                    page, pages.encodeFromFingerprints(page, new PageHasher(header, file, page).hashRemainingChunks()));
         }
     }
 
     private void flush() {
-        Instant due = Instant.now().plusMillis(OriginalWatch.FLUSH_DELAY_MILLIS);
+        Instant due = Instant.now().plusMillis(ChangeTrackingReader.FLUSH_DELAY_MILLIS);
         await().until(() -> Instant.now().isAfter(due));
         watch.flush();
     }

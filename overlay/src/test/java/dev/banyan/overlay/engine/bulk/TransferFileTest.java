@@ -65,7 +65,9 @@ class TransferFileTest {
         original = Files.write(root.resolve("original"), content);
         source = TransferFile.original(header, SourceFile.open(original, FileOpener.SYSTEM), allocator);
         for (int page = 0; page < header.pageCount(); page++) {
-            pages.keep(page, pages.build(page, new PageHasher(header, source, page).hash()));
+            pages.hold(
+                    page,
+                    pages.encodeFromFingerprints(page, new PageHasher(header, source, page).hashRemainingChunks()));
         }
         copy = TransferFile.copy(
                 header,
@@ -76,7 +78,7 @@ class TransferFileTest {
                 allocator);
         for (int index = header.chunkCount() - 1; index >= 0; index--) {
             ByteBuf frame = source.read(index);
-            assertThat(pages.checkOf(index).matches(frame)).isTrue();
+            assertThat(pages.verifierOf(index).matches(frame)).isTrue();
             copy.store(index, frame, () -> new byte[0]);
             frame.release();
         }
@@ -85,7 +87,7 @@ class TransferFileTest {
     @Test
     void aCopyWithTheRightDigestGetsItsName() throws IOException {
         copy.check(pages);
-        copy.finish(CommitListener.NONE);
+        copy.commit(CommitListener.NONE);
         copy.close();
         source.close();
         assertSameContent(root.resolve("in/file"), original);
@@ -97,7 +99,7 @@ class TransferFileTest {
         ByteBuf last = Unpooled.copiedBuffer(pages.payload(1));
         int digestEnd = BulkCodec.INDEX_BYTES + header.pageBytes(1);
         last.setByte(digestEnd - 1, last.getByte(digestEnd - 1) ^ 1);
-        pages.keep(1, last);
+        pages.hold(1, last);
         assertThatThrownBy(() -> copy.check(pages))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("digest of file");
@@ -113,7 +115,7 @@ class TransferFileTest {
                     .orElseThrow());
         }
 
-        assertThatThrownBy(() -> copy.finish(CommitListener.NONE))
+        assertThatThrownBy(() -> copy.commit(CommitListener.NONE))
                 .hasMessageContaining("another program has removed")
                 .hasMessageNotContaining("Exception");
         copy.close();
@@ -164,7 +166,7 @@ class TransferFileTest {
         Path zeros = Files.write(root.resolve("zeros"), new byte[20 * chunkBytes]);
         TransferFile from = TransferFile.original(large, SourceFile.open(zeros, FileOpener.SYSTEM), allocator);
         Pages digests = new Pages(large);
-        digests.keep(0, digests.build(0, new PageHasher(large, from, 0).hash()));
+        digests.hold(0, digests.encodeFromFingerprints(0, new PageHasher(large, from, 0).hashRemainingChunks()));
         from.close();
         Path directory = Files.createDirectory(root.resolve("large"));
         TransferFile to = TransferFile.copy(
@@ -179,10 +181,10 @@ class TransferFileTest {
                 assertThat(FileModes.of(part)).isEqualTo(0400);
             }
             FileModes.set(part, 0600);
-            Instant before = FileStatus.changed(part);
+            Instant before = FileStatus.changeTime(part);
             // The change time may be coarse.
             await().until(() ->
-                    FileStatus.changed(Files.write(part, new byte[] {1})).isAfter(before));
+                    FileStatus.changeTime(Files.write(part, new byte[] {1})).isAfter(before));
         }
         to.storeContent(19, chunk, () -> digests.digests(0));
 

@@ -114,7 +114,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty())
-                        .tracedAs(Optional.of("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")),
+                        .withTrace(Optional.of("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")),
                 new TransferMessage.Plan(
                         ID,
                         3,
@@ -172,7 +172,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         false),
                 new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
                 new TransferMessage.Progress(ID, 1L << 40),
-                new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))),
+                new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.inferredNear("lima"))),
                 new TransferMessage.LeaseOffered("key", SOURCE, 2, 500_000, 2_000_000),
                 new TransferMessage.ContentSought("key", 7, Optional.empty()),
                 new TransferMessage.CachesSearched("key", 7, Optional.empty()),

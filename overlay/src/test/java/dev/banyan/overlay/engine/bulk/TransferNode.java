@@ -100,7 +100,7 @@ final class TransferNode implements TransferListener {
                 offered -> offered.accept(runner().linkListener(offered.hello().from(), LinkRole.CHILD)),
                 emulation,
                 System::nanoTime));
-        this.loop = links.nextLoop();
+        this.loop = links.nextFileLoop();
     }
 
     TransferHeader send(Path path, int chunkBytes) throws IOException {
@@ -228,7 +228,7 @@ final class TransferNode implements TransferListener {
 
     /** The statistics with all bytes sent so far, as a transfer's result has them. {@link #snapshot} is periodic, and can lack the last chunks. */
     TransferSnapshot recount() {
-        return runner().recount();
+        return runner().snapshotWithCurrentCounts();
     }
 
     /** What was known when the file was whole, or could not become so. */
@@ -251,7 +251,7 @@ final class TransferNode implements TransferListener {
 
     /** Dies as by a crash: its sockets are reset and it gets no new ones. */
     void crash() {
-        links.reset();
+        links.resetSockets();
     }
 
     /** Ends everything and checks that all is given back. */
@@ -266,7 +266,7 @@ final class TransferNode implements TransferListener {
         // After a crash there is nothing to close, but the event loops still run.
         links.abort();
         disk.close();
-        assertThat(disk.awaitEnd(SOON)).isTrue();
+        assertThat(disk.awaitTermination(SOON)).isTrue();
         assertThat(allocator.metric().usedDirectMemory())
                 .as("buffers of %s", id)
                 .isZero();
@@ -288,12 +288,12 @@ final class TransferNode implements TransferListener {
                 hot,
                 BulkSettings.from(bulk),
                 System::nanoTime,
-                links.pacer(links.nextLoop(), 0),
-                links.pacer(links.nextLoop(), 0),
+                links.newPacer(links.nextFileLoop(), 0),
+                links.newPacer(links.nextFileLoop(), 0),
                 allocator,
                 opener,
                 cleaner,
-                DiskBudget.plain(),
+                DiskBudget.withoutLimits(),
                 DirectoryStore.NONE,
                 this);
     }
@@ -302,7 +302,7 @@ final class TransferNode implements TransferListener {
     public void slotWanted(SiteSlot.Request request) {}
 
     @Override
-    public void measured(AccessRate rate) {
+    public void accessRateMeasured(AccessRate rate) {
         // Nobody plans here.
     }
 
@@ -321,12 +321,12 @@ final class TransferNode implements TransferListener {
     }
 
     @Override
-    public void linkDone(NodeId peer) {
+    public void linkNoLongerNeeded(NodeId peer) {
         // Nobody here dials again.
     }
 
     @Override
-    public void linksWanted() {
+    public void supplierLinksWanted() {
         // The tests dial what there is to dial.
     }
 

@@ -373,8 +373,8 @@ class TransferRunnerTest extends TransferNodes {
                 if (type == BulkCodec.CHUNK) {
                     bytes.writeZero(CHUNK_BYTES);
                 } else {
-                    bytes.writeZero(header.pageBytes(0) + header.pageSumBytes(0))
-                            .writeInt(BulkCodec.pageCheck(bytes.nioBuffer()));
+                    bytes.writeZero(header.pageBytes(0) + header.pageChecksumBytes(0))
+                            .writeInt(BulkCodec.pageChecksum(bytes.nioBuffer()));
                 }
                 link.send(type, bytes);
                 bytes.release();

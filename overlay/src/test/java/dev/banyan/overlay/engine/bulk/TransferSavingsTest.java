@@ -10,19 +10,19 @@ class TransferSavingsTest {
 
     @Test
     void aPatchSavesWhatItRestoresLessItsSize() {
-        savings.found(5);
-        savings.patched(100);
-        savings.found(60);
+        savings.countRecovered(5);
+        savings.recordPatchUsed(100);
+        savings.countRecovered(60);
         assertThat(savings.snapshot()).isEqualTo(new SavedBytes(0, 5, 0, ""));
-        savings.found(1000);
+        savings.countRecovered(1000);
         assertThat(savings.snapshot()).isEqualTo(new SavedBytes(0, 5, 960, ""));
     }
 
     @Test
     void chunksFoundAfterAFailedPatchAreReused() {
-        savings.patched(100);
+        savings.recordPatchUsed(100);
         savings.notPatched("the patch is corrupt");
-        savings.found(1000);
+        savings.countRecovered(1000);
         assertThat(savings.snapshot()).isEqualTo(new SavedBytes(0, 1000, 0, "the patch is corrupt"));
     }
 }

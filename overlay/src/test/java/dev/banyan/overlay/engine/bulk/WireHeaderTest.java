@@ -97,11 +97,12 @@ class WireHeaderTest {
 
     @Test
     void partialCopiesKeepTheirReleasedKeys() {
-        assertThat(header(new TransferKind.File(9)).fileKey()).isEqualTo("a/app/100");
-        assertThat(header(new TransferKind.Piped(100, 9)).fileKey()).isEqualTo("a/app/stream");
-        assertThat(header(new TransferKind.Fetched(new OriginFetch("k", 3))).fileKey())
+        assertThat(header(new TransferKind.File(9)).partialCopyKey()).isEqualTo("a/app/100");
+        assertThat(header(new TransferKind.Piped(100, 9)).partialCopyKey()).isEqualTo("a/app/stream");
+        assertThat(header(new TransferKind.Fetched(new OriginFetch("k", 3))).partialCopyKey())
                 .isEqualTo("origin/k/100");
-        assertThat(header(new TransferKind.Release(DIRECTORY, 9)).fileKey()).isEqualTo("a/app/100/" + VERSION);
+        assertThat(header(new TransferKind.Release(DIRECTORY, 9)).partialCopyKey())
+                .isEqualTo("a/app/100/" + VERSION);
     }
 
     private static TransferHeader header(TransferKind kind) {

@@ -68,11 +68,11 @@ class LiveShellTest {
     /** The group, as far as streams need one. */
     private final class Owner implements StreamsOwner {
         private final Alarm wake =
-                new Alarm(loop, System::nanoTime, () -> streams().tell(System.nanoTime(), LiveCore::tick));
+                new Alarm(loop, System::nanoTime, () -> liveFeed().addAndRun(System.nanoTime(), LiveCore::tick));
         private @Nullable LiveFeed streams;
 
         @Override
-        public LiveFeed streams() {
+        public LiveFeed liveFeed() {
             LiveFeed there = streams;
             if (there == null) {
                 LiveCore core = new LiveCore(
@@ -86,13 +86,13 @@ class LiveShellTest {
         }
 
         @Override
-        public @Nullable LiveFeed streamsIfAny() {
+        public @Nullable LiveFeed liveFeedIfCreated() {
             return streams;
         }
 
         @Override
         public void settled() {
-            wake.at(streams().core().nextWakeNanos());
+            wake.fireBy(liveFeed().core().nextWakeNanos());
         }
 
         @Override
@@ -197,10 +197,10 @@ class LiveShellTest {
         }
 
         @Override
-        public void pace(long keepAliveNanos) {}
+        public void setKeepAlive(long keepAliveNanos) {}
 
         @Override
-        public void ignored() {
+        public void countIgnoredMessage() {
             ignored++;
         }
 
@@ -228,14 +228,14 @@ class LiveShellTest {
     private void open(LinkRole role) throws Exception {
         onLoop(() -> {
             shell.linkOpened(1, link);
-            shell.tell((core, now) -> core.linkOpened(now, 1, PEER, role));
+            shell.feedAndRun((core, now) -> core.linkOpened(now, 1, PEER, role));
             return true;
         });
     }
 
     private void becomeRoot() throws Exception {
         onLoop(() -> {
-            shell.tell((core, now) -> core.rootChanged(now, true));
+            shell.feedAndRun((core, now) -> core.rootChanged(now, true));
             return true;
         });
     }
@@ -327,7 +327,7 @@ class LiveShellTest {
         public void receipt(LiveEffect.ReceiptReady receipt) {}
 
         @Override
-        public void audience(int members) {}
+        public void subscriberCountChanged(int members) {}
 
         @Override
         public void leaving(String reason) {
@@ -389,7 +389,7 @@ class LiveShellTest {
         });
         await().until(() -> onLoop(() -> reader.ready));
 
-        shell.later(shell::closePublishers);
+        shell.tryExecute(shell::closePublishers);
         publishersClosed.get(SOON.toSeconds(), TimeUnit.SECONDS);
 
         await().until(() -> onLoop(() -> reader.read.readableBytes() == last.length));
@@ -444,7 +444,7 @@ class LiveShellTest {
     @Test
     void givesBackWhatComesAfterItsEnd() throws Exception {
         open(LinkRole.PARENT);
-        shell.later(() -> shell.close("the test ends it", false));
+        shell.tryExecute(() -> shell.close("the test ends it", false));
 
         assertThat(receive(LiveCodec.LIVE_DATA, data(1, 100)).refCnt()).isZero();
         assertThat(receive(LiveCodec.LIVE_CONTROL, new byte[] {1, 2, 3}).refCnt())

@@ -139,7 +139,7 @@ class StreamLogTest {
     @Test
     void boundariesAreFoundWhereverTheStreamIsCut() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, StreamPosition.START);
+        MessageScanner scan = new MessageScanner(log, StreamPosition.START);
         byte[] stream = new byte[3 * MessageFormat.HEADER_BYTES + 30];
         stream[3] = 10;
         stream[MessageFormat.HEADER_BYTES + 10 + 3] = 20;
@@ -162,7 +162,7 @@ class StreamLogTest {
     @Test
     void theEndOfAMessageIsKnownAsSoonAsItsLengthIs() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, StreamPosition.START);
+        MessageScanner scan = new MessageScanner(log, StreamPosition.START);
         log.append(ALLOCATOR.directBuffer().writeShort(0));
         scan.advance();
         assertThat(scan.nextEnd()).isEqualTo(StreamPosition.UNKNOWN);
@@ -177,7 +177,7 @@ class StreamLogTest {
     @Test
     void anAbsurdLengthIsNoBoundary() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, StreamPosition.START);
+        MessageScanner scan = new MessageScanner(log, StreamPosition.START);
         log.append(ALLOCATOR
                 .directBuffer()
                 .writeInt(MessageFormat.BODY_BYTES_MAX + 1)

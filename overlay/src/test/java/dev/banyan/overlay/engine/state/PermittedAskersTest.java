@@ -166,15 +166,15 @@ class PermittedAskersTest {
                 proof(signatures(new TestAuthority(directory, "other"), OPS), query, "b", challenge),
                 Asked.signed(3, valid.topic(), valid.question(), 1000, List.of()),
                 like(valid, valid.topic(), EVIL, List.of()))) {
-            assertThatThrownBy(() -> askers.admit(invalid)).hasMessageContaining("refused");
+            assertThatThrownBy(() -> askers.verifyAndRelease(invalid)).hasMessageContaining("refused");
         }
-        assertThat(askers.admit(valid).query()).isEqualTo(query);
-        assertThatThrownBy(() -> askers.admit(valid)).hasMessageContaining("has been used");
+        assertThat(askers.verifyAndRelease(valid).query()).isEqualTo(query);
+        assertThatThrownBy(() -> askers.verifyAndRelease(valid)).hasMessageContaining("has been used");
 
         Asked late = proof(ops, query, "b", askers.challenge(query, list).content());
-        assertThatThrownBy(() -> askers.admit(valid)).hasMessageContaining("has been used");
+        assertThatThrownBy(() -> askers.verifyAndRelease(valid)).hasMessageContaining("has been used");
         nanos.set(PermittedAskers.CHALLENGE_LIFETIME.toNanos() + 1);
-        assertThatThrownBy(() -> askers.admit(late)).hasMessageContaining("has expired");
+        assertThatThrownBy(() -> askers.verifyAndRelease(late)).hasMessageContaining("has expired");
     }
 
     @Test

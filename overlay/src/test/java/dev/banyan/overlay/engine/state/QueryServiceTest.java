@@ -40,12 +40,12 @@ class QueryServiceTest {
         }
 
         @Override
-        public List<String> named(List<String> namesAndLabels) {
+        public List<String> resolveNames(List<String> namesAndLabels) {
             return namesAndLabels;
         }
 
         @Override
-        public Executor callbacks() {
+        public Executor callbackExecutor() {
             return Runnable::run;
         }
     });

@@ -24,7 +24,7 @@ class ReportVerificationSpeedTest {
     /** The first survey also parses and validates every member's certificate. */
     @Test
     void aDriverVerifiesTheReportsOfAThousandMembersInOneCpuSecond(@TempDir Path directory) throws Exception {
-        assertThat(Signer.accelerate().toCompletableFuture().join()).isTrue();
+        assertThat(Signer.preloadFastEcdsa().toCompletableFuture().join()).isTrue();
         TestAuthority authority = new TestAuthority(directory, "ca");
         QuerySignatures driver = signatures(authority, "driver");
         List<QuerySignatures> members = new ArrayList<>();
@@ -35,10 +35,10 @@ class ReportVerificationSpeedTest {
 
         for (int survey = 1; survey <= 3; survey++) {
             StateMessage.Asked query = StateMessage.Asked.signed(
-                    survey, QueryService.DEPLOYMENT_REPORT, new Value(new byte[100]), 8000, List.of());
+                    survey, QueryService.DEPLOYMENT_REPORT_TOPIC, new Value(new byte[100]), 8000, List.of());
             List<StateMessage.Answer> reports = members.stream()
-                    .map(member ->
-                            new StateMessage.Answer(member.self(), Optional.of(member.seal(query, report, false))))
+                    .map(member -> new StateMessage.Answer(
+                            member.self(), Optional.of(member.encodeEnvelope(query, report, false))))
                     .toList();
 
             long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();

@@ -83,7 +83,7 @@ public final class Tampering {
 
     /** The value in a signed response. */
     public static byte[] valueOf(StateMessage.Answer signed) {
-        return QuerySignatures.open(signed.value().orElseThrow())
+        return QuerySignatures.decodeEnvelope(signed.value().orElseThrow())
                 .outcome()
                 .content()
                 .bytes();
@@ -100,10 +100,11 @@ public final class Tampering {
     }
 
     static StateMessage.Answer altered(StateMessage.Answer signed, Outcome outcome) {
-        Value proof = QuerySignatures.open(signed.value().orElseThrow()).proof();
+        Value proof =
+                QuerySignatures.decodeEnvelope(signed.value().orElseThrow()).proof();
         return unsigned(
                 signed.member(),
-                outcome.write(new FieldWriter().text(QuerySignatures.TAG))
+                outcome.write(new FieldWriter().text(QuerySignatures.ENVELOPE_TAG))
                         .bytes(proof.bytes())
                         .toBytes());
     }
@@ -113,7 +114,7 @@ public final class Tampering {
         return unsigned(
                 member,
                 as(member)
-                        .seal(query, Outcome.of(Optional.of(new Value(value))), false)
+                        .encodeEnvelope(query, Outcome.of(Optional.of(new Value(value))), false)
                         .bytes());
     }
 

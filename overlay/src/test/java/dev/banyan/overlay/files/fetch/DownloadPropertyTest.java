@@ -7,7 +7,7 @@ import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.core.Fallback;
 import dev.banyan.overlay.files.fetch.origin.HttpSettings;
 import dev.banyan.overlay.files.fetch.origin.HttpTransport;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.Retries;
@@ -56,12 +56,12 @@ class DownloadPropertyTest {
 
     private static final class OneCache implements OriginScenario.Downloader {
         private final ContentCache store;
-        private final Origin origin;
+        private final OriginClient origin;
         private final FetchWiring wiring;
 
         OneCache(OriginScenario scenario, ContentCache store) {
             this.store = store;
-            this.origin = new Origin(
+            this.origin = new OriginClient(
                     new InMemory(scenario),
                     new Routes(Routes.Resolver.SYSTEM, SETTINGS),
                     SETTINGS,
@@ -77,7 +77,7 @@ class DownloadPropertyTest {
 
         @Override
         public byte[] download(int client, URI uri, FetchOptions options) throws IOException {
-            Origin.Opened checked = origin.check(Origin.request(uri, options));
+            OriginClient.ContentAndBody checked = origin.check(OriginClient.request(uri, options));
             try (InputStream content = FetchResult.of(wiring, checked, true, () -> join(checked.content())).stream(0)) {
                 return content.readAllBytes();
             }
@@ -88,7 +88,7 @@ class DownloadPropertyTest {
             if (CachedCopy.find(store, key, () -> {}).isEmpty()) {
                 ByteArrayOutputStream copy = new ByteArrayOutputStream();
                 try {
-                    new OriginDownload(wiring, content, Retries.ofNode())
+                    new OriginDownload(wiring, content, Retries.forNode())
                             .run(0, (bytes, length) -> copy.write(bytes, 0, length));
                     store.put(key, copy.toByteArray());
                 } catch (IOException e) {

@@ -75,7 +75,7 @@ class FetchesTest {
                         OriginSettings.defaults().http(),
                         OriginSettings.defaults().tls()),
                 "a",
-                DiskBudget.plain());
+                DiskBudget.withoutLimits());
         fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, new NoOffers());
     }
 
@@ -98,7 +98,7 @@ class FetchesTest {
             @Override
             public void close() {}
         };
-        sink.complete(
+        sink.onComplete(
                 new VerifiedFile(
                         closedFile,
                         CONTENT.length,
@@ -191,7 +191,7 @@ class FetchesTest {
         receive();
         group.runTasks();
         CompletableFuture<Optional<SharedCopy>> joined = new CompletableFuture<>();
-        fetches.inquire(new CacheLookups().begin(KEY), null, joined);
+        fetches.queryGroup(new CacheLookups().begin(KEY), null, joined);
 
         endOffer();
         closeTransfer();

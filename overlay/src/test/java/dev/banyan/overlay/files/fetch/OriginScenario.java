@@ -316,8 +316,8 @@ public final class OriginScenario {
         boolean isDenied = client == 1 && secondClientDenied;
         FetchOptions options = FetchOptions.defaults().withHeaders(Map.of("Authorization", "Bearer " + client));
         if (usesDigest) {
-            options = options.withDigest(
-                    Digests.KEY + HexFormat.of().formatHex(Sha256.create().digest(body(first, client))));
+            options = options.withDigest(Digests.KEY_PREFIX
+                    + HexFormat.of().formatHex(Sha256.create().digest(body(first, client))));
         }
         byte[] result;
         try {

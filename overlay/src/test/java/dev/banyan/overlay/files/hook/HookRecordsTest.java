@@ -24,7 +24,7 @@ class HookRecordsTest {
     void recordAFailure() throws IOException {
         records = new HookRecords(directory);
         failed = HookRecord.pending("a/1/1", "a", Path.of("/app"), directory, "", false)
-                .ended(HookRun.ended(1, List.of()));
+                .withResult(HookRun.ended(1, List.of()));
         records.write(failed);
         file = FileDamage.onlyFile(directory);
     }

@@ -75,7 +75,7 @@ class HooksTest {
                 1,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        assertThat(hooks.areStartedBy(header)).isTrue();
+        assertThat(hooks.isEnabledFor(header)).isTrue();
         Path fresh = Files.writeString(directory.resolve("fresh"), content);
         Hooks.PendingRun owed = hooks.prepare(header, target(name), fresh, "", false);
         Files.deleteIfExists(target(name));
@@ -102,7 +102,7 @@ class HooksTest {
     void theRecordsOfDeletedFilesAreRemovedWhileTheNodeRuns() throws Exception {
         begin(SOON, "test $BANYAN_NAME = kept || rm \"$BANYAN_PATH\"");
         result(arrives("consumed", "a"));
-        for (int run = 0; run <= 2 * HookQueue.SWEEP_EVERY; run++) {
+        for (int run = 0; run <= 2 * HookQueue.RUNS_PER_SWEEP; run++) {
             result(arrives("kept", "version " + run));
         }
 
@@ -134,7 +134,7 @@ class HooksTest {
                         + "; trap '' TERM; while :; do printf '\\033[31m\\000\\377text\\n'; done");
         HookRun end = result(arrives("file", "x"));
         assertThat(end.over()).isTrue();
-        assertThat(end.worked()).isFalse();
+        assertThat(end.succeeded()).isFalse();
         assertThat(end.output()).hasSize(HookRun.LINES_MAX).last().asString().contains("banyan.receive.hook-timeout");
         assertThat(end.output().get(0)).isEqualTo("?\ufffdtext");
         assertThat(isAlive("child")).isFalse();
@@ -149,7 +149,7 @@ class HooksTest {
     @Test
     void whatTheProgramLeavesRunningHoldsNobodyUp() throws Exception {
         begin(SOON, "sleep 600 & echo $! > " + target("child"));
-        assertThat(result(arrives("file", "x")).worked()).isTrue();
+        assertThat(result(arrives("file", "x")).succeeded()).isTrue();
         assertThat(isAlive("child")).isTrue();
         ProcessHandle.of(Long.parseLong(read("child").strip())).ifPresent(ProcessHandle::destroyForcibly);
     }
@@ -167,19 +167,19 @@ class HooksTest {
         assertThat(second.get(SOON.toSeconds(), TimeUnit.SECONDS).output())
                 .containsExactly("another version arrived before the hook could run");
         Files.createFile(target("go"));
-        assertThat(first.get(SOON.toSeconds(), TimeUnit.SECONDS).worked()).isTrue();
-        assertThat(third.get(SOON.toSeconds(), TimeUnit.SECONDS).worked()).isTrue();
+        assertThat(first.get(SOON.toSeconds(), TimeUnit.SECONDS).succeeded()).isTrue();
+        assertThat(third.get(SOON.toSeconds(), TimeUnit.SECONDS).succeeded()).isTrue();
         assertThat(read("log")).isEqualTo("13");
     }
 
     @Test
     void whatWasThereAndHasItsHookDoneRunsNoneUntilThatFailed() throws Exception {
         begin(SOON, "echo x >> " + target("log") + "; exit $(cat $BANYAN_PATH)");
-        assertThat(result(arrives("good", "0")).worked()).isTrue();
-        assertThat(result(sameAgain("good")).worked()).isTrue();
+        assertThat(result(arrives("good", "0")).succeeded()).isTrue();
+        assertThat(result(sameAgain("good")).succeeded()).isTrue();
         assertThat(read("log")).isEqualTo("x\n");
-        assertThat(result(arrives("bad", "1")).worked()).isFalse();
-        assertThat(result(sameAgain("bad")).worked()).isFalse();
+        assertThat(result(arrives("bad", "1")).succeeded()).isFalse();
+        assertThat(result(sameAgain("bad")).succeeded()).isFalse();
         assertThat(read("log")).isEqualTo("x\nx\nx\n");
     }
 
@@ -291,7 +291,7 @@ class HooksTest {
         Hooks.PendingRun first = versionArrives("first");
         Hooks.PendingRun second = versionArrives("second");
 
-        assertThat(result(second).worked()).isTrue();
+        assertThat(result(second).succeeded()).isTrue();
         assertThat(result(first).output()).containsExactly("another version arrived before the hook could run");
         assertThat(goodVersions).containsExactly("second");
     }
@@ -328,7 +328,7 @@ class HooksTest {
 
         runs.keySet().forEach(Invocation::cancel);
 
-        runs.values().forEach(run -> assertThat(run).succeedsWithin(SOON).matches(result -> !result.worked()));
+        runs.values().forEach(run -> assertThat(run).succeedsWithin(SOON).matches(result -> !result.succeeded()));
         assertThat(children).allMatch(child -> child.info().command().isEmpty());
     }
 }

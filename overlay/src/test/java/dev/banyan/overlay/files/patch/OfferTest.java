@@ -40,7 +40,7 @@ class OfferTest {
 
     @Test
     void survivesTheWireWithItsRefusals() {
-        Offer refused = offer("app").refusing("patch 1 x", "no");
+        Offer refused = offer("app").withRefusal("patch 1 x", "no");
 
         assertThat(Offer.decode(refused.encode())).isEqualTo(refused);
         assertThat(refused.refusal("patch 1 x")).contains("no");

@@ -14,20 +14,20 @@ class PatchPolicyTest {
 
     @Test
     void patchesUnlessTheLinkHasBeenFastWithinADay() {
-        assertThat(auto.objection(0, REMOTE, false, 0)).isEmpty();
-        auto.measured(0, 1_000_000_000);
-        auto.measured(1, 1_000);
-        assertThat(auto.objection(2, REMOTE, false, 0)).isPresent();
-        assertThat(auto.objection(Duration.ofDays(1).toNanos(), REMOTE, false, 0))
+        assertThat(auto.reasonToDecline(0, REMOTE, false, 0)).isEmpty();
+        auto.recordDownloadRate(0, 1_000_000_000);
+        auto.recordDownloadRate(1, 1_000);
+        assertThat(auto.reasonToDecline(2, REMOTE, false, 0)).isPresent();
+        assertThat(auto.reasonToDecline(Duration.ofDays(1).toNanos(), REMOTE, false, 0))
                 .isEmpty();
     }
 
     @Test
     void patchesOnLoopbackOnlyAcrossSitesOrBelowALimit() {
-        assertThat(auto.objection(0, LOCAL, false, 0)).isPresent();
-        assertThat(auto.objection(0, LOCAL, true, 0)).isEmpty();
-        assertThat(auto.objection(0, LOCAL, false, 20_000_000)).isEmpty();
-        assertThat(auto.objection(0, new PatchPolicy.Source(false, true, 20_000_000), false, 0))
+        assertThat(auto.reasonToDecline(0, LOCAL, false, 0)).isPresent();
+        assertThat(auto.reasonToDecline(0, LOCAL, true, 0)).isEmpty();
+        assertThat(auto.reasonToDecline(0, LOCAL, false, 20_000_000)).isEmpty();
+        assertThat(auto.reasonToDecline(0, new PatchPolicy.Source(false, true, 20_000_000), false, 0))
                 .isEmpty();
     }
 
@@ -42,10 +42,10 @@ class PatchPolicyTest {
 
     @Test
     void alwaysAtEitherEndYieldsOnlyToNever() {
-        assertThat(auto.objection(0, INSISTING, false, 0)).isEmpty();
-        assertThat(new PatchPolicy(PatchMode.ALWAYS).objection(0, LOCAL, false, 0))
+        assertThat(auto.reasonToDecline(0, INSISTING, false, 0)).isEmpty();
+        assertThat(new PatchPolicy(PatchMode.ALWAYS).reasonToDecline(0, LOCAL, false, 0))
                 .isEmpty();
-        assertThat(new PatchPolicy(PatchMode.NEVER).objection(0, INSISTING, true, 0))
+        assertThat(new PatchPolicy(PatchMode.NEVER).reasonToDecline(0, INSISTING, true, 0))
                 .isPresent();
     }
 }

@@ -17,12 +17,12 @@ class PatchResourcesTest {
     void aSmallPatchDoesNotWaitForALargeOne() {
         SendSettings settings = new SendSettings(new SpoolSettings(Optional.empty(), 1), 1 << 20, 4, 4, 0);
         PatchResources resources =
-                new PatchResources("a", PatchMode.ALWAYS, settings, Optional.empty(), DiskBudget.plain());
-        for (var threads : List.of(resources.encoder, resources.decoder)) {
+                new PatchResources("a", PatchMode.ALWAYS, settings, Optional.empty(), DiskBudget.withoutLimits());
+        for (var threads : List.of(resources.encoderForSize, resources.decoderForSize)) {
             CompletableFuture<Boolean> gate = new CompletableFuture<>();
-            CompletableFuture<Boolean> large = PatchResources.run(threads.apply(1L << 30), gate::join);
+            CompletableFuture<Boolean> large = PatchResources.callAsync(threads.apply(1L << 30), gate::join);
             try {
-                assertThat(PatchResources.run(threads.apply(3_000_000), () -> true))
+                assertThat(PatchResources.callAsync(threads.apply(3_000_000), () -> true))
                         .succeedsWithin(SOON);
                 assertThat(large).isNotDone();
             } finally {

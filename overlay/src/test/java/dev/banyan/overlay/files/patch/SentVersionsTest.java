@@ -22,16 +22,16 @@ class SentVersionsTest {
     private int sends;
 
     private SentVersions store(long bytesMax) {
-        return new SentVersions(directory.resolve("sent"), bytesMax, Runnable::run, DiskBudget.plain());
+        return new SentVersions(directory.resolve("sent"), bytesMax, Runnable::run, DiskBudget.withoutLimits());
     }
 
     private void send(SentVersions store, String name, String text) throws IOException {
-        SourceContent content =
-                Base.file(Files.writeString(directory.resolve("file"), text)).open();
+        SourceContent content = Base.fileOpener(Files.writeString(directory.resolve("file"), text))
+                .open();
         store.retain(name, Base.fingerprint(content), content);
         content.close();
         // The clock of the file system is coarser than these sends.
-        for (Base newest : store.of(name).stream().limit(1).toList()) {
+        for (Base newest : store.findBases(name).stream().limit(1).toList()) {
             SourceContent copy = newest.opener().open();
             Files.setLastModifiedTime(copy.path(), FileTime.from(Instant.now().minusSeconds(100 - sends++)));
             copy.close();
@@ -40,7 +40,7 @@ class SentVersionsTest {
 
     private static List<String> texts(SentVersions store, String name) throws IOException {
         List<String> texts = new ArrayList<>();
-        for (Base base : store.of(name)) {
+        for (Base base : store.findBases(name)) {
             SourceContent content = base.opener().open();
             texts.add(new String(content.readAll(), StandardCharsets.UTF_8));
             content.close();
@@ -82,8 +82,8 @@ class SentVersionsTest {
 
         store(10).sweep();
 
-        SourceContent content = Base.file(stored).open();
-        assertThat(store(10).of("app-1.2.jar")).extracting(Base::id).containsExactly(Base.fingerprint(content));
+        SourceContent content = Base.fileOpener(stored).open();
+        assertThat(store(10).findBases("app-1.2.jar")).extracting(Base::id).containsExactly(Base.fingerprint(content));
         content.close();
         assertThat(interrupted).doesNotExist();
     }

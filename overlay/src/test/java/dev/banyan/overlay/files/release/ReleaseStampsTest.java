@@ -57,7 +57,7 @@ class ReleaseStampsTest {
         await().until(() -> sender.getState() == Thread.State.WAITING || reading.isDone());
 
         stamps.observe(ahead);
-        stamps.knowsOffers(true);
+        stamps.setOffersKnown(true);
 
         assertThat(reading.get()).isGreaterThan(ahead);
     }

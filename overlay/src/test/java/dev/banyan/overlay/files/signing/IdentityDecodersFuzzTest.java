@@ -63,7 +63,7 @@ class IdentityDecodersFuzzTest {
         Declaration declaration = new Declaration("10.0.0.8:7360", List.of("build-1"));
         Revocation revocation =
                 new Revocation("b", Instant.EPOCH, Instant.EPOCH, List.of("key"), List.of("kept"), false);
-        DurableRecord record = RecordSignatures.of(revocation, signer);
+        DurableRecord record = RecordSignatures.signRevocation(revocation, signer);
         TransferHeader header = new TransferHeader(
                 new TransferId("a", 1, 1),
                 new NodeId("a", 1, "a:1"),
@@ -75,11 +75,13 @@ class IdentityDecodersFuzzTest {
                 RecipientSet.selection(List.of("b", "c"), "x=y"),
                 new TransferKind.File(3));
         TransferSignature signature = new TransferSignature(
-                Statement.of("c", "g", header, new byte[32], Instant.EPOCH).encode(), record.proof());
+                TransferStatement.of("c", "g", header, new byte[32], Instant.EPOCH)
+                        .encode(),
+                record.proof());
         CborCodec<TransferMessage> messages = TransferSchema.codec(65_536);
         Function<byte[], Object> request = bytes -> EnrolRequest.decode(bytes).isSigned();
         return List.of(
-                new Sample("statement", signature.statement(), Statement::decode),
+                new Sample("statement", signature.statement(), TransferStatement::decode),
                 new Sample("proof", record.proof(), Proof::decode),
                 new Sample("revocation", revocation.encode(), Revocation::decode),
                 new Sample("location", issuer.encode(), IssuerLocation::decode),

@@ -74,7 +74,7 @@ class SourcePolicyTest {
         SourcePolicy.Verification check =
                 policy(web).verification("g", received, () -> false).orElseThrow();
         check.signed(policy(source).sign("g", sent, DIGEST).orElseThrow());
-        check.commit(received, DIGEST, () -> commits++);
+        check.commitIfAuthentic(received, DIGEST, () -> commits++);
     }
 
     private void receive(NodeTls source, long incarnation, long number) throws StoreException {
@@ -155,13 +155,14 @@ class SourcePolicyTest {
     void aSignatureExpiresWithTheCertificateThatItWasMadeWith() throws Exception {
         NodeTls build = authority.tls("build", "jdk");
         TransferHeader header = header(1, 1, RecipientSet.ALL);
-        byte[] old = Statement.of("c", "g", header, DIGEST, now.minus(Duration.ofDays(2)))
+        byte[] old = TransferStatement.of("c", "g", header, DIGEST, now.minus(Duration.ofDays(2)))
                 .encode();
         SourcePolicy.Verification check =
                 policy(web).verification("g", header, () -> false).orElseThrow();
         check.signed(new TransferSignature(old, build.signer().sign(old).encode()));
 
-        assertThatThrownBy(() -> check.commit(header, DIGEST, () -> commits++)).hasMessageContaining("expired at");
+        assertThatThrownBy(() -> check.commitIfAuthentic(header, DIGEST, () -> commits++))
+                .hasMessageContaining("expired at");
     }
 
     @Test
@@ -170,12 +171,12 @@ class SourcePolicyTest {
         TransferHeader selection = header(1, 1, RecipientSet.selection(List.of("canary", "web"), "role=web"));
         RecipientSet announced = selection.recipients().announced();
 
-        assertThatThrownBy(() -> receive(build, selection, selection.to(announced.plus("db"))))
+        assertThatThrownBy(() -> receive(build, selection, selection.withRecipients(announced.plus("db"))))
                 .hasMessageContaining("recipient list");
         assertThatThrownBy(() -> receive(
                         build, header(1, 1, new RecipientSet(List.of("canary"))), header(1, 1, RecipientSet.ALL)))
                 .hasMessageContaining("recipient list");
-        receive(build, selection, selection.to(announced.plus("web")));
+        receive(build, selection, selection.withRecipients(announced.plus("web")));
         assertThat(commits).isEqualTo(1);
     }
 
@@ -191,14 +192,15 @@ class SourcePolicyTest {
                 .orElseThrow();
 
         check.signed(former);
-        CompletableFuture<?> ready = check.ready();
+        CompletableFuture<?> ready = check.whenReady();
         assertThat(ready).isNotDone();
-        assertThatThrownBy(() -> check.commit(header, DIGEST, () -> commits++)).hasMessageContaining("does not trust");
+        assertThatThrownBy(() -> check.commitIfAuthentic(header, DIGEST, () -> commits++))
+                .hasMessageContaining("does not trust");
 
         policy(authority.tls("build", "jdk"))
                 .keepSigned("g", header, DIGEST, new SourcePolicy.Outgoing(Optional.of(former), check::signed, ready));
         assertThat(ready).succeedsWithin(SOON);
-        check.commit(header, DIGEST, () -> commits++);
+        check.commitIfAuthentic(header, DIGEST, () -> commits++);
         assertThat(commits).isEqualTo(1);
     }
 }

@@ -13,7 +13,7 @@ class CpuWaitTest {
     private boolean afterWaiting(int percent) {
         now += 100;
         waited += percent;
-        return wait.wasBusy();
+        return wait.wasStarved();
     }
 
     @Test

@@ -92,13 +92,13 @@ public final class FakeGroup implements GroupContext {
     }
 
     @Override
-    public boolean later(Runnable task) {
+    public boolean runOnLoop(Runnable task) {
         return tasks.add(task);
     }
 
     /** Time does not pass here. */
     @Override
-    public void later(Duration delay, Runnable task) {}
+    public void runOnLoop(Duration delay, Runnable task) {}
 
     @Override
     public void enqueue(Runnable command) {
@@ -114,7 +114,7 @@ public final class FakeGroup implements GroupContext {
 
     /** There is no core to receive it. */
     @Override
-    public void tell(CoreInput input) {}
+    public void tellCore(CoreInput input) {}
 
     @Override
     public GroupCore core() {

@@ -35,13 +35,13 @@ class FileSenderTest {
         Section bulk = Section.at(ConfigFactory.load(), "banyan").section("bulk");
         FakeGroup group = new FakeGroup();
         TransferWiring wiring = group.wiring(new TransferFactory(
-                null, disk, BulkSettings.from(bulk), null, null, System::nanoTime, DiskBudget.plain()));
+                null, disk, BulkSettings.from(bulk), null, null, System::nanoTime, DiskBudget.withoutLimits()));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
         ReleaseStamps stamps = new ReleaseStamps(
                 new QueryService(1000, null),
                 name -> 0,
                 new StoredClock(Optional.empty(), Runnable::run, InstantSource.system()));
-        stamps.knowsOffers(true);
+        stamps.setOffersKnown(true);
         FileSender sender = new FileSender(
                 wiring, (send, content, limit) -> submitted.add(send), new TwoMembers(), stamps, null, new NoOffers());
 
@@ -54,7 +54,7 @@ class FileSenderTest {
                 .withThrowableThat()
                 .withMessageContaining("this node has left the group");
         disk.close();
-        assertThat(disk.awaitEnd(SOON)).isTrue();
+        assertThat(disk.awaitTermination(SOON)).isTrue();
         group.runTasks();
         assertThatThrownBy(() -> submitted.get(0).file().readAll()).hasCauseInstanceOf(ClosedChannelException.class);
     }

@@ -20,13 +20,13 @@ public final class NoOffers implements PatchHandler.Offers {
     }
 
     @Override
-    public void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {}
+    public void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {}
 
     @Override
-    public void supplying(TransferHeader header, SourceContent content, Path name) {}
+    public void offerForSupply(TransferHeader header, SourceContent content, Path name) {}
 
     @Override
-    public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
+    public void offerForDownload(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
 
     @Override
     public void withdraw(TransferId id) {}

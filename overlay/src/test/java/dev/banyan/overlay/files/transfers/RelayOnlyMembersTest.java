@@ -54,7 +54,7 @@ class RelayOnlyMembersTest {
                 List.of());
 
         NodeId former = withoutDirectory("restarted", SENT_MILLIS).node();
-        Set<NodeId> ahead = RelayOnlyMembers.ahead(TO_ALL, () -> List.of(former));
+        Set<NodeId> ahead = RelayOnlyMembers.withClockAhead(TO_ALL, () -> List.of(former));
 
         assertThat(RelayOnlyMembers.omit(TO_ALL, ahead, outcome).unverified()).containsExactly(restarted);
     }

@@ -106,7 +106,7 @@ class SendOrderSimulationTest {
 
     private static TransferHeader highest(List<TransferHeader> sent) {
         return sent.stream()
-                .reduce((one, other) -> other.follows(one) ? other : one)
+                .reduce((one, other) -> other.wasSentAfter(one) ? other : one)
                 .orElseThrow();
     }
 
@@ -176,7 +176,7 @@ class SendOrderSimulationTest {
                     .toArray();
             IntStream.of(links).forEach(this::cut);
             Node before = nodes.get(index);
-            before.heard.forEach(id -> before.order.ended(key(id)));
+            before.heard.forEach(id -> before.order.recordOfferEnded(key(id)));
             Node after = new Node(index, before.id.incarnation() + 1);
             after.order = before.order;
             after.file = before.file;
@@ -222,10 +222,11 @@ class SendOrderSimulationTest {
                 } else if (effect instanceof CoordinatorEffect.Start start
                         && !start.header().source().name().equals(node.id.name())) {
                     FileOrder.Key key = key(start.header().id());
-                    node.order.announced(key, "group", start.header().stamp().millis());
+                    node.order.recordAnnouncement(
+                            key, "group", start.header().stamp().millis());
                     node.receiving.add(key);
                 } else if (effect instanceof CoordinatorEffect.End end) {
-                    node.order.ended(key(end.id()));
+                    node.order.recordOfferEnded(key(end.id()));
                     node.receiving.remove(key(end.id()));
                 }
             }

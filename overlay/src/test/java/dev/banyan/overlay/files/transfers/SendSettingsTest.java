@@ -41,7 +41,7 @@ class SendSettingsTest {
     @ParameterizedTest
     @CsvSource({"200, true, 256", "200, false, 16", "100, true, 16"})
     void aLargeFileThatIsSentAgainOnAFastLanHasCoarseChunks(long fileMib, boolean onFastLan, int chunkKib) {
-        assertThat(settings().preferredChunkBytesAgain(fileMib * MIB, 4, onFastLan))
+        assertThat(settings().preferredChunkBytesForDelta(fileMib * MIB, 4, onFastLan))
                 .isEqualTo(chunkKib * 1024);
     }
 }

@@ -91,7 +91,7 @@ class TransferHistoryTest {
     void aFailureOfTheSourceInTheResultsIsListedWithItsReason() {
         history.started(HEADER, true, Optional.empty());
 
-        history.results(
+        history.recordResults(
                 HEADER.id(),
                 new TransferOutcome(
                         HEADER.id(),
@@ -149,7 +149,7 @@ class TransferHistoryTest {
     void aTransferAdvancesAtItsSourceWhenThereIsNewsOfAReceiver() {
         history.started(HEADER, true, Optional.empty());
         nanos = 5;
-        history.results(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
+        history.recordResults(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
         nanos = 8;
         history.snapshot(HEADER.id(), verified(0));
         assertThat(history.activity().idle()).isEqualTo(Duration.ofNanos(3));
@@ -158,7 +158,7 @@ class TransferHistoryTest {
     @Test
     void aSourceTellsHowFarItsReceiversAre() {
         history.started(HEADER, true, Optional.empty());
-        history.results(HEADER.id(), outcome(false, List.of("b"), receiving("c", 1 << 19)));
+        history.recordResults(HEADER.id(), outcome(false, List.of("b"), receiving("c", 1 << 19)));
 
         assertThat(only().outcome()).isEmpty();
         assertThat(only().receivers())
@@ -190,7 +190,7 @@ class TransferHistoryTest {
 
     private Outcome ended(TransferOutcome known) {
         history.started(HEADER, true, Optional.empty());
-        history.results(HEADER.id(), known);
+        history.recordResults(HEADER.id(), known);
         history.ended(HEADER.id(), "the end");
         return only().outcome().orElseThrow();
     }
@@ -198,8 +198,8 @@ class TransferHistoryTest {
     @Test
     void aMemberThatComesLateHasNotFailedWhileItIsAtIt() {
         history.started(HEADER, true, Optional.empty());
-        history.results(HEADER.id(), outcome(true, List.of("b")));
-        history.results(HEADER.id(), outcome(false, List.of("b"), receiving("late", 1)));
+        history.recordResults(HEADER.id(), outcome(true, List.of("b")));
+        history.recordResults(HEADER.id(), outcome(false, List.of("b"), receiving("late", 1)));
 
         assertThat(only().outcome()).contains(Outcome.COMPLETE);
         assertThat(only().receivers()).map(TransferProgress::members).contains(2);
@@ -252,7 +252,7 @@ class TransferHistoryTest {
     @Test
     void theHookOfThisNodeIsToldThoughTheTransferIsOver() {
         history.started(HEADER, false, Optional.empty());
-        history.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)), false);
+        history.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.IN_PROGRESS)), false);
         history.ended(HEADER.id(), "finished");
         history.stateChanged(
                 HEADER.id(),
@@ -271,11 +271,11 @@ class TransferHistoryTest {
         history.interrupted("");
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
         history.started(HEADER, false, Optional.empty());
-        history.interruptionOver();
+        history.endUnresumedTransfers();
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
 
         history.interrupted("");
-        history.interruptionOver();
+        history.endUnresumedTransfers();
         assertThat(only()).returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome);
     }
 

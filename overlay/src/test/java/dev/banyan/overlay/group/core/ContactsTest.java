@@ -137,6 +137,6 @@ class ContactsTest {
         contacts.clusterChanged(List.of(core(5)), 0);
         contacts.rootChanged(true, 0);
         contacts.introduced(List.of(edge(1)), 0);
-        assertThat(contacts.expected()).containsExactly(core(5), edge(1));
+        assertThat(contacts.expectedMembers()).containsExactly(core(5), edge(1));
     }
 }

@@ -138,7 +138,7 @@ class TreeBacklogTest {
         child.neighbourUp(nowNanos, RELAY, LinkRole.PARENT);
         return link.written.stream()
                 .flatMap(message -> child.messageReceived(nowNanos, RELAY, (TransferMessage) message).stream())
-                .filter(CoordinatorEffect.Planned.class::isInstance)
+                .filter(CoordinatorEffect.SetPlannedParents.class::isInstance)
                 .count();
     }
 

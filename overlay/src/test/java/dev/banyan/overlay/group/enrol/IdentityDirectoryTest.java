@@ -42,7 +42,7 @@ class IdentityDirectoryTest {
     void theErrorForADamagedFileNamesItAndTheNextStep(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("enrolment.conf"), text);
 
-        assertThatThrownBy(new IdentityDirectory(directory)::enrolment)
+        assertThatThrownBy(new IdentityDirectory(directory)::enrolmentSettings)
                 .hasMessageContainingAll(file + " is damaged", "banyan node reset");
     }
 }

@@ -15,15 +15,15 @@ class SlowReceiversTest {
     private final SlowReceivers slow = new SlowReceivers("self", 2);
 
     private void demoted(String receiver, String topic) {
-        slow.happened(new OverlayEvent.ReceiverDemoted(NOW, receiver, topic, "lima", Duration.ofSeconds(5)));
+        slow.countIfSlow(new OverlayEvent.ReceiverDemoted(NOW, receiver, topic, "lima", Duration.ofSeconds(5)));
     }
 
     @Test
     void countsReceiversByNameAndTopicAndItsOwnSubscribers() {
         demoted("quito", "prices");
         demoted("quito", "prices");
-        slow.happened(new OverlayEvent.SubscriberCut(NOW, "prices", "lima"));
-        slow.happened(new OverlayEvent.ChildAttached(NOW, "quito"));
+        slow.countIfSlow(new OverlayEvent.SubscriberCut(NOW, "prices", "lima"));
+        slow.countIfSlow(new OverlayEvent.ChildAttached(NOW, "quito"));
         assertThat(slow.all())
                 .containsExactly(
                         new SlowReceiver("prices", "quito", SlowPolicy.DEMOTE, 2),
@@ -32,7 +32,7 @@ class SlowReceiversTest {
 
     @Test
     void countsWhomAllWaitedFor() {
-        slow.happened(new OverlayEvent.ReceiverBlocks(NOW, "quito", "prices", "lima", Duration.ofSeconds(1)));
+        slow.countIfSlow(new OverlayEvent.ReceiverBlocks(NOW, "quito", "prices", "lima", Duration.ofSeconds(1)));
         assertThat(slow.all()).containsExactly(new SlowReceiver("prices", "quito", SlowPolicy.BLOCK, 1));
     }
 

@@ -35,10 +35,10 @@ class MailCodecTest {
 
     @Test
     void everyMessageIsReadAsItWasWritten() throws IOException {
-        assertThat(MailCodec.envelope(MailCodec.encode("main", MAIL).payload()))
+        assertThat(MailCodec.decodeEnvelope(MailCodec.encode("main", MAIL).payload()))
                 .isEqualTo(new MailCodec.Envelope("main", 11, 12, MAIL.message()));
         for (SeedMessage message : SEED_MESSAGES) {
-            assertThat(MailCodec.seedMessage(MailCodec.encode(message).payload()))
+            assertThat(MailCodec.decodeSeedMessage(MailCodec.encode(message).payload()))
                     .isEqualTo(message);
         }
     }
@@ -58,7 +58,7 @@ class MailCodecTest {
 
         Damage.to(valid, (kind, bytes) -> {
             try {
-                assertThat(kind == 0 ? MailCodec.envelope(bytes) : MailCodec.seedMessage(bytes))
+                assertThat(kind == 0 ? MailCodec.decodeEnvelope(bytes) : MailCodec.decodeSeedMessage(bytes))
                         .isNotNull();
             } catch (IOException e) {
                 rejected.incrementAndGet();

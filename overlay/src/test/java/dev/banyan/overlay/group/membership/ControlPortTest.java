@@ -27,9 +27,9 @@ class ControlPortTest {
     @Test
     void tellsASilentListenerFromAClosedPort() throws IOException {
         int port = FreePorts.next();
-        assertThat(ControlPort.state("localhost:" + port)).isEqualTo(PortState.CLOSED);
+        assertThat(ControlPort.checkPort("localhost:" + port)).isEqualTo(PortState.CLOSED);
         try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(ControlPort.state("localhost:" + listener.getLocalPort()))
+            assertThat(ControlPort.checkPort("localhost:" + listener.getLocalPort()))
                     .isEqualTo(PortState.OPEN);
         }
     }
@@ -66,7 +66,8 @@ class ControlPortTest {
                 return true;
             });
             new Thread(node).start();
-            Optional<String> distrust = ControlPort.distrust("localhost:" + listener.getLocalPort(), own::distrust);
+            Optional<String> distrust =
+                    ControlPort.certificateRejection("localhost:" + listener.getLocalPort(), own::probeTrustFailure);
             assertThat(node).succeedsWithin(SOON);
             return distrust;
         }

@@ -18,7 +18,7 @@ class DispatcherBacklogTest {
     private List<Integer> backlogIfBlockedUntil(int resumeSecond) {
         return IntStream.range(0, 60)
                 .filter(second -> {
-                    boolean isBehind = backlog.check(second * SECOND);
+                    boolean isBehind = backlog.probe(second * SECOND);
                     assertThat(queue).hasSize(1);
                     if (second >= resumeSecond) {
                         queue.remove().run();

@@ -47,12 +47,12 @@ class EndorsementsTest {
     }
 
     private boolean isCovered(DurableRecord record, List<DurableRecord> endorsements) {
-        return Endorsements.covers(record, new RecordCore(endorsements, any -> true, null).table(), trust);
+        return Endorsements.isEndorsed(record, new RecordCore(endorsements, any -> true, null).table(), trust);
     }
 
     @Test
     void coversOnlyTheListedVersionWithItsCertificate() throws Exception {
-        List<DurableRecord> endorsements = Endorsements.missing(List.of(ledger), signer(next));
+        List<DurableRecord> endorsements = Endorsements.signMissing(List.of(ledger), signer(next));
 
         assertThat(isCovered(ledger, endorsements)).isTrue();
         assertThat(isCovered(record(deployer, "shop", 2), endorsements)).isFalse();
@@ -61,7 +61,7 @@ class EndorsementsTest {
 
     @Test
     void theEndorsementOfAnUntrustedCaCoversNothing() throws Exception {
-        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(authority("removed")))))
+        assertThat(isCovered(ledger, Endorsements.signMissing(List.of(ledger), signer(authority("removed")))))
                 .isFalse();
     }
 
@@ -69,30 +69,31 @@ class EndorsementsTest {
     void aRevocationVoidsAnEndorsedRecord() {
         trust.revoke(new Revocation("ci", Instant.EPOCH, Instant.MAX, List.of(), List.of(), false));
 
-        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(next))))
+        assertThat(isCovered(ledger, Endorsements.signMissing(List.of(ledger), signer(next))))
                 .isFalse();
     }
 
     @Test
     void signsNothingTwiceAndNothingOfItsOwnNodes() {
         Revocation revocation = new Revocation("old", Instant.EPOCH, Instant.EPOCH, List.of(), List.of(), false);
-        List<DurableRecord> known = new ArrayList<>(List.of(ledger, RecordSignatures.of(revocation, signer(former))));
-        assertThat(Endorsements.missing(known, signer(former))).isEmpty();
+        List<DurableRecord> known =
+                new ArrayList<>(List.of(ledger, RecordSignatures.signRevocation(revocation, signer(former))));
+        assertThat(Endorsements.signMissing(known, signer(former))).isEmpty();
 
-        known.addAll(Endorsements.missing(known, signer(next)));
+        known.addAll(Endorsements.signMissing(known, signer(next)));
 
         assertThat(known).hasSize(4);
-        assertThat(Endorsements.missing(known, signer(next))).isEmpty();
+        assertThat(Endorsements.signMissing(known, signer(next))).isEmpty();
     }
 
     @Test
     void coversAFullQuotaAndKeepsEarlierEntries() {
-        List<DurableRecord> known = new ArrayList<>(Endorsements.missing(List.of(ledger), signer(next)));
-        IntStream.range(0, RecordTable.QUOTA).forEach(i -> known.add(record(deployer, "name-" + i, 1)));
+        List<DurableRecord> known = new ArrayList<>(Endorsements.signMissing(List.of(ledger), signer(next)));
+        IntStream.range(0, RecordTable.NODE_QUOTA).forEach(i -> known.add(record(deployer, "name-" + i, 1)));
 
-        List<DurableRecord> endorsements = Endorsements.missing(known, signer(next));
+        List<DurableRecord> endorsements = Endorsements.signMissing(known, signer(next));
 
-        assertThat(isCovered(known.get(RecordTable.QUOTA), endorsements)).isTrue();
+        assertThat(isCovered(known.get(RecordTable.NODE_QUOTA), endorsements)).isTrue();
         assertThat(isCovered(ledger, endorsements)).isTrue();
     }
 }

@@ -52,7 +52,7 @@ class ExpiredAuthorTest {
     @Test
     void afterTheCutoffOnlyTheRecordsThatTheIssuerKnewAreAccepted() throws Exception {
         DurableRecord earlier = record(expired, 1);
-        assertThat(Endorsements.withCutoff(List.of(earlier), authority.signer(), now))
+        assertThat(Endorsements.signCutoff(List.of(earlier), authority.signer(), now))
                 .allMatch(this::accepts);
 
         assertThat(accepts(earlier)).isTrue();
@@ -62,7 +62,7 @@ class ExpiredAuthorTest {
 
     @Test
     void aRecordStaysValidIfItsCertificateOutlivedTheLastCutoff() {
-        assertThat(Endorsements.withCutoff(List.of(), authority.signer(), expiry.minusSeconds(60)))
+        assertThat(Endorsements.signCutoff(List.of(), authority.signer(), expiry.minusSeconds(60)))
                 .allMatch(this::accepts);
 
         assertThat(accepts(record(expired, 1))).isTrue();
@@ -71,10 +71,10 @@ class ExpiredAuthorTest {
     @Test
     void aCutoffInTheFutureRejectsNoValidCertificateAndGetsItsRecordsEndorsed() throws Exception {
         List<DurableRecord> known = new ArrayList<>(
-                Endorsements.withCutoff(List.of(), authority.signer(), now.plus(Duration.ofDays(10_000))));
+                Endorsements.signCutoff(List.of(), authority.signer(), now.plus(Duration.ofDays(10_000))));
         known.add(record(authority.tls("ci", "jdk").signer(), 1));
 
         assertThat(known).allMatch(this::accepts);
-        assertThat(Endorsements.missing(known, authority.signer())).hasSize(1);
+        assertThat(Endorsements.signMissing(known, authority.signer())).hasSize(1);
     }
 }

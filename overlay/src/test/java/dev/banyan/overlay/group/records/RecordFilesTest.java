@@ -36,7 +36,7 @@ class RecordFilesTest {
         FileDamage.forEach(files.write(record), () -> {
             List<DurableRecord> loaded = files.load();
             assertThat(loaded).isSubsetOf(List.of(record));
-            assertThat(files.damaged(loaded)).hasSize(1 - loaded.size());
+            assertThat(files.findDamaged(loaded)).hasSize(1 - loaded.size());
         });
 
         assertThat(files.load()).containsExactly(record);
@@ -62,10 +62,10 @@ class RecordFilesTest {
     void aRecordThatWasSetAsideIsNoLongerAwaited(@TempDir Path state) throws IOException {
         RecordFiles files = RecordFiles.in(state);
         Path file = Files.write(files.write(signed(60)), new byte[100]);
-        assertThat(files.damaged(files.load())).containsExactly(file);
+        assertThat(files.findDamaged(files.load())).containsExactly(file);
 
         RecordFiles.setAside(file);
 
-        assertThat(files.damaged(files.load())).isEmpty();
+        assertThat(files.findDamaged(files.load())).isEmpty();
     }
 }

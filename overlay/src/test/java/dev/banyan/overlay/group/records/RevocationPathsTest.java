@@ -35,7 +35,8 @@ class RevocationPathsTest {
     @Test
     void twoMembersOfAGroupWithoutACoreNodeStayConnectedToTheSeeds() {
         assertThat(members)
-                .filteredOn(member -> at(member.name()).standby(true, SEEDS).equals(SEEDS))
+                .filteredOn(member ->
+                        at(member.name()).standbyAddresses(true, SEEDS).equals(SEEDS))
                 .hasSize(2);
     }
 
@@ -45,14 +46,15 @@ class RevocationPathsTest {
 
         assertThat(at("seed").isSentinel()).isTrue();
         assertThat(members)
-                .allMatch(member -> at(member.name()).standby(true, SEEDS).isEmpty());
+                .allMatch(member ->
+                        at(member.name()).standbyAddresses(true, SEEDS).isEmpty());
     }
 
     @Test
     void membersThatOnlyDialOutSpreadTheirLinks() {
         List<String> links = IntStream.range(0, 150)
                 .boxed()
-                .flatMap(i -> at("out-" + i).standby(false, SEEDS).stream())
+                .flatMap(i -> at("out-" + i).standbyAddresses(false, SEEDS).stream())
                 .toList();
 
         assertThat(links)
@@ -65,7 +67,7 @@ class RevocationPathsTest {
     void aMemberThatKnowsOnlyItsParentAlsoUsesTheSeeds() {
         members.subList(1, members.size()).clear();
 
-        assertThat(at("out").standby(false, SEEDS)).containsExactly("e10:1", "seed:1");
+        assertThat(at("out").standbyAddresses(false, SEEDS)).containsExactly("e10:1", "seed:1");
     }
 
     private void add(String... names) {
@@ -78,21 +80,21 @@ class RevocationPathsTest {
     void twoUnmeteredMembersOfABranchStayConnectedToDifferentPublicMembers() {
         add("branchA-1-metered", "branchA-2", "branchA-3", "branchA-4");
 
-        assertThat(at("branchA-4").standby(true, SEEDS)).isEmpty();
-        assertThat(at("branchA-2").standby(true, SEEDS))
+        assertThat(at("branchA-4").standbyAddresses(true, SEEDS)).isEmpty();
+        assertThat(at("branchA-2").standbyAddresses(true, SEEDS))
                 .singleElement()
                 .asString()
                 .startsWith("e");
-        assertThat(at("branchA-3").standby(true, SEEDS))
+        assertThat(at("branchA-3").standbyAddresses(true, SEEDS))
                 .hasSize(1)
-                .doesNotContainAnyElementsOf(at("branchA-2").standby(true, SEEDS));
+                .doesNotContainAnyElementsOf(at("branchA-2").standbyAddresses(true, SEEDS));
     }
 
     @Test
     void aSingleMachineBehindNatKeepsBothConnections() {
         add("branchA-1");
 
-        assertThat(at("branchA-1").standby(true, SEEDS)).hasSize(2);
+        assertThat(at("branchA-1").standbyAddresses(true, SEEDS)).hasSize(2);
     }
 
     @Test
@@ -101,7 +103,7 @@ class RevocationPathsTest {
 
         assertThat(members)
                 .map(NodeId::name)
-                .filteredOn(name -> at(name).standby(true, SEEDS).equals(SEEDS))
+                .filteredOn(name -> at(name).standbyAddresses(true, SEEDS).equals(SEEDS))
                 .containsExactly("e10", "e11");
     }
 }

@@ -37,11 +37,11 @@ class LastPlacementTest {
     @Test
     void aLossCountsUntilThereIsAParentAgain() {
         OverlayEvent place = below("b", reason());
-        last.happened(place);
-        last.happened(LOSS);
+        last.onEvent(place);
+        last.onEvent(LOSS);
         assertThat(last.event()).contains(LOSS);
 
-        last.happened(below("b", Optional.empty()));
+        last.onEvent(below("b", Optional.empty()));
 
         assertThat(last.event()).as("the parent is heard again").contains(place);
     }
@@ -49,8 +49,10 @@ class LastPlacementTest {
     @Test
     void whatIsToldToOthersIsWhatHappened() {
         for (OverlayEvent event : List.of(LOSS, below("b", reason()))) {
-            assertThat(Explanation.event(Explanation.of(Optional.of(event)))).contains(event);
+            assertThat(PlacementMessages.toEvent(PlacementMessages.toMessage(Optional.of(event))))
+                    .contains(event);
         }
-        assertThat(Explanation.event(Explanation.of(Optional.empty()))).isEmpty();
+        assertThat(PlacementMessages.toEvent(PlacementMessages.toMessage(Optional.empty())))
+                .isEmpty();
     }
 }

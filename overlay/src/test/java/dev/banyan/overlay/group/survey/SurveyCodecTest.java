@@ -48,8 +48,8 @@ class SurveyCodecTest {
         TreeSurvey.Member alone =
                 new TreeSurvey.Member("z", Optional.empty(), false, OptionalDouble.empty(), 0, List.of());
 
-        assertThat(SurveyCodec.position("b", SurveyCodec.encode(RELAY))).isEqualTo(RELAY);
-        assertThat(SurveyCodec.position("z", SurveyCodec.encode(alone))).isEqualTo(alone);
+        assertThat(SurveyCodec.decodePosition("b", SurveyCodec.encode(RELAY))).isEqualTo(RELAY);
+        assertThat(SurveyCodec.decodePosition("z", SurveyCodec.encode(alone))).isEqualTo(alone);
     }
 
     @Test
@@ -57,7 +57,7 @@ class SurveyCodecTest {
         OverlayEvent lost = new OverlayEvent.Orphaned(AT, "a", "LINK_CLOSED", "connection reset");
         for (Optional<OverlayEvent> change :
                 List.of(Optional.of(MOVED), Optional.of(lost), Optional.<OverlayEvent>empty())) {
-            assertThat(SurveyCodec.lastChange(SurveyCodec.encode(change))).isEqualTo(change);
+            assertThat(SurveyCodec.decodeLastChange(SurveyCodec.encode(change))).isEqualTo(change);
         }
     }
 
@@ -65,7 +65,7 @@ class SurveyCodecTest {
     void fieldsThatALaterVersionAppendsAreIgnored() throws IOException {
         byte[] bytes = SurveyCodec.encode(RELAY);
 
-        assertThat(SurveyCodec.position("b", Arrays.copyOf(bytes, bytes.length + 9)))
+        assertThat(SurveyCodec.decodePosition("b", Arrays.copyOf(bytes, bytes.length + 9)))
                 .isEqualTo(RELAY);
     }
 
@@ -74,7 +74,8 @@ class SurveyCodecTest {
         AtomicInteger rejected = new AtomicInteger();
         Damage.to(List.of(SurveyCodec.encode(RELAY), SurveyCodec.encode(Optional.of(MOVED))), (kind, bytes) -> {
             try {
-                Object decoded = kind == 0 ? SurveyCodec.position("b", bytes) : SurveyCodec.lastChange(bytes);
+                Object decoded =
+                        kind == 0 ? SurveyCodec.decodePosition("b", bytes) : SurveyCodec.decodeLastChange(bytes);
                 assertThat(decoded).isNotNull();
             } catch (IOException e) {
                 rejected.incrementAndGet();

@@ -24,7 +24,7 @@ class PendingConnectionsTest {
     private void addSpeaking(String... connections) {
         for (String connection : connections) {
             assertThat(add(connection, 0)).isEqualTo("none");
-            pending.heardFrom(connection);
+            pending.markDataReceived(connection);
         }
     }
 
@@ -58,7 +58,7 @@ class PendingConnectionsTest {
 
         for (int i = 2; i < 100; i++) {
             String evicted = add("a" + i, i * GRACE_NANOS);
-            pending.heardFrom("a" + i);
+            pending.markDataReceived("a" + i);
             assertThat(evicted).startsWith("a");
             assertThat(evicted.equals("a-peer")).isEqualTo(i == 4);
         }
@@ -76,7 +76,7 @@ class PendingConnectionsTest {
         for (int connection = 0; connection < total + arrivals; connection++) {
             // 1,000 arrivals per second. Any of the first connections might be the peer's.
             int evicted = port.add(connection, "nat", connection * 1_000_000L).orElse(total);
-            port.heardFrom(connection);
+            port.markDataReceived(connection);
             early += evicted < total && connection - evicted <= arrivals ? 1 : 0;
         }
 
@@ -87,7 +87,7 @@ class PendingConnectionsTest {
     void aRemovedConnectionFreesItsSlotForGood() {
         addSpeaking("a", "b", "c", "d");
         pending.remove("b");
-        pending.heardFrom("b");
+        pending.markDataReceived("b");
 
         assertThat(add("e", 0)).isEqualTo("none");
     }

@@ -12,21 +12,22 @@ class ProbeScreenTest {
     void runsOneTestForANodeAndReleasesItsLatestMessages() {
         assertThat(IntStream.rangeClosed(1, 6).filter(message -> screen.hold("a:1", message)))
                 .containsExactly(1);
-        assertThat(screen.hasPassed(0, "a:1")).isFalse();
+        assertThat(screen.passedRecentTest(0, "a:1")).isFalse();
 
-        assertThat(screen.tested(0, "a:1", false)).containsExactly(3, 4, 5, 6);
-        assertThat(screen.hasPassed(0, "a:1")).isTrue();
-        assertThat(screen.hasPassed(ProbeScreen.VALID_FOR.toNanos(), "a:1")).isFalse();
+        assertThat(screen.completeTest(0, "a:1", false)).containsExactly(3, 4, 5, 6);
+        assertThat(screen.passedRecentTest(0, "a:1")).isTrue();
+        assertThat(screen.passedRecentTest(ProbeScreen.VALID_FOR.toNanos(), "a:1"))
+                .isFalse();
     }
 
     @Test
     void anUpgradedNodePassesAtOnce() {
-        screen.tested(0, "a:1", true);
-        assertThat(screen.hasFailed(1, "a:1")).isTrue();
+        screen.completeTest(0, "a:1", true);
+        assertThat(screen.failedRecentTest(1, "a:1")).isTrue();
 
         assertThat(screen.hold("a:1", 1)).isTrue();
-        screen.tested(2, "a:1", false);
-        assertThat(screen.hasPassed(2, "a:1")).isTrue();
+        screen.completeTest(2, "a:1", false);
+        assertThat(screen.passedRecentTest(2, "a:1")).isTrue();
     }
 
     @Test

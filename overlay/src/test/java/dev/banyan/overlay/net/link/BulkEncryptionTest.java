@@ -29,9 +29,9 @@ class BulkEncryptionTest {
     @BeforeEach
     void shakeHands(@TempDir Path directory) throws Exception {
         TestAuthority authority = new TestAuthority(directory, "ours");
-        tls = authority.tls("a", "openssl").dialling(ByteBufAllocator.DEFAULT);
+        tls = authority.tls("a", "openssl").newClientHandler(ByteBufAllocator.DEFAULT);
         sender = new EmbeddedChannel(tls);
-        peer = new EmbeddedChannel(authority.tls("b", "openssl").accepting(ByteBufAllocator.DEFAULT));
+        peer = new EmbeddedChannel(authority.tls("b", "openssl").newServerHandler(ByteBufAllocator.DEFAULT));
         exchange();
         assertThat(tls.handshakeFuture().isSuccess()).isTrue();
     }

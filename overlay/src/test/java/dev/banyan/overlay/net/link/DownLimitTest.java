@@ -9,8 +9,8 @@ import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.FrameRules;
 import dev.banyan.overlay.net.link.frame.FrameTypes;
 import dev.banyan.overlay.net.link.frame.LinkKind;
-import dev.banyan.overlay.net.link.pacing.DownLimit;
 import dev.banyan.overlay.net.link.pacing.Pacer;
+import dev.banyan.overlay.net.link.pacing.ReceiveLimit;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class DownLimitTest {
 
     private static EmbeddedChannel link(Pacer limit) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline().addFirst(new DownLimit(limit, channel, 1));
+        channel.pipeline().addFirst(new ReceiveLimit(limit, channel, 1));
         return channel;
     }
 

@@ -22,7 +22,7 @@ class LinkLivenessTest {
         List<String> log = new ArrayList<>();
         long now = Math.max(fromNanos, liveness.nextWakeNanos());
         while (now <= untilNanos) {
-            for (LinkLiveness.Action action : liveness.due(now)) {
+            for (LinkLiveness.Action action : liveness.takeDueActions(now)) {
                 log.add(action + "@" + now / MS);
                 if (action == PING) {
                     liveness.sent(now);
@@ -52,15 +52,15 @@ class LinkLivenessTest {
 
     @Test
     void aPeerThatHasAnnouncedItsStarvationIsGivenAsLong() {
-        liveness.ponged(0, LinkLiveness.STARVED);
+        liveness.onPong(0, LinkLiveness.STARVED);
 
         assertThat(runUntil(0, 20_000 * MS)).contains("SUSPECT@13000").endsWith("GIVE_UP@15000");
     }
 
     @Test
     void aPeerThatHasRecoveredIsGivenTheUsualTime() {
-        liveness.ponged(0, LinkLiveness.STARVED);
-        liveness.ponged(0, LinkLiveness.RECOVERED);
+        liveness.onPong(0, LinkLiveness.STARVED);
+        liveness.onPong(0, LinkLiveness.RECOVERED);
 
         assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@3000");
     }
@@ -71,7 +71,7 @@ class LinkLivenessTest {
         for (long now = 0; now < 3500 * MS; now += 100 * MS) {
             liveness.received(now);
             liveness.sent(now);
-            if (liveness.due(now).contains(PING)) {
+            if (liveness.takeDueActions(now).contains(PING)) {
                 pings.add(now / MS);
             }
         }
@@ -82,7 +82,7 @@ class LinkLivenessTest {
     void suspectsAfterASecondAndGivesUpAfterThree() {
         assertThat(runUntil(0, 10_000 * MS).stream().filter(line -> !line.startsWith("PING")))
                 .containsExactly("SUSPECT@1000", "GIVE_UP@3000");
-        assertThat(liveness.due(20_000 * MS)).isEmpty();
+        assertThat(liveness.takeDueActions(20_000 * MS)).isEmpty();
     }
 
     @Test
@@ -90,7 +90,7 @@ class LinkLivenessTest {
         runUntil(0, 1500 * MS);
         assertThat(liveness.suspect()).isTrue();
         liveness.received(1600 * MS);
-        assertThat(liveness.due(1600 * MS)).contains(RECOVER);
+        assertThat(liveness.takeDueActions(1600 * MS)).contains(RECOVER);
         assertThat(liveness.suspect()).isFalse();
     }
 
@@ -102,7 +102,7 @@ class LinkLivenessTest {
         liveness.received(4100 * MS);
         for (long now = 4100; now <= 64_100; now += 100) {
             liveness.received(now * MS);
-            liveness.due(now * MS);
+            liveness.takeDueActions(now * MS);
             liveness.sent(now * MS);
         }
         assertThat(runUntil(64_100 * MS, 66_000 * MS)).contains("SUSPECT@65100");
@@ -111,7 +111,7 @@ class LinkLivenessTest {
     @Test
     void allowsFourRoundTripsOfSilence() {
         runUntil(0, 400 * MS);
-        assertThat(liveness.ponged(400 * MS, 0)).hasValue(400 * MS);
+        assertThat(liveness.onPong(400 * MS, 0)).hasValue(400 * MS);
         liveness.received(400 * MS);
         assertThat(runUntil(400 * MS, 10_000 * MS).stream().filter(line -> !line.startsWith("PING")))
                 .containsExactly("SUSPECT@2000", "GIVE_UP@3400");
@@ -120,43 +120,43 @@ class LinkLivenessTest {
     @Test
     void takesTheSmallestOfTheRecentRoundTrips() {
         assertThat(liveness.rttNanos()).isEmpty();
-        liveness.due(0);
-        liveness.ponged(10 * MS, 0);
-        liveness.due(1000 * MS);
-        liveness.ponged(1050 * MS, 1000 * MS);
+        liveness.takeDueActions(0);
+        liveness.onPong(10 * MS, 0);
+        liveness.takeDueActions(1000 * MS);
+        liveness.onPong(1050 * MS, 1000 * MS);
         assertThat(liveness.rttNanos()).hasValue(10 * MS);
         for (int i = 0; i < 8; i++) {
-            liveness.ponged(1050 * MS, 1000 * MS);
+            liveness.onPong(1050 * MS, 1000 * MS);
         }
         assertThat(liveness.rttNanos()).hasValue(50 * MS);
     }
 
     @Test
     void ignoresAPongThatNobodyCanHaveSent() {
-        liveness.due(0);
-        assertThat(liveness.ponged(100 * MS, 50 * MS)).isEmpty();
-        assertThat(liveness.ponged(-5, 0)).isEmpty();
+        liveness.takeDueActions(0);
+        assertThat(liveness.onPong(100 * MS, 50 * MS)).isEmpty();
+        assertThat(liveness.onPong(-5, 0)).isEmpty();
         assertThat(liveness.rttNanos()).isEmpty();
     }
 
     @Test
     void doesNotTakeItsOwnStallForSilenceOfThePeerAndWaitsLongerAfterIt() {
-        liveness.due(0);
+        liveness.takeDueActions(0);
         liveness.sent(0);
-        assertThat(liveness.due(5000 * MS)).containsExactly(PING);
+        assertThat(liveness.takeDueActions(5000 * MS)).containsExactly(PING);
         liveness.sent(5000 * MS);
         assertThat(runUntil(5000 * MS, 9000 * MS)).contains("SUSPECT@6750", "GIVE_UP@7750");
     }
 
     @Test
     void suspectsOnlyWhenDueNotBefore() {
-        liveness.due(0);
-        assertThat(liveness.due(999 * MS)).doesNotContain(SUSPECT);
+        liveness.takeDueActions(0);
+        assertThat(liveness.takeDueActions(999 * MS)).doesNotContain(SUSPECT);
     }
 
     @Test
     void anIdleLinkSendsKeepAlivesInPhaseAndWaitsLongerForItsPeer() {
-        liveness.pace(0, 1000 * MS, 300 * MS);
+        liveness.setKeepAlive(0, 1000 * MS, 300 * MS);
 
         assertThat(runUntil(0, 9000 * MS))
                 .containsExactly(
@@ -166,37 +166,37 @@ class LinkLivenessTest {
                         "KEEP_ALIVE@2300",
                         "KEEP_ALIVE@3300",
                         "GIVE_UP@3750");
-        assertThat(liveness.ponged(4000 * MS, LinkLiveness.UNSOLICITED)).isEmpty();
+        assertThat(liveness.onPong(4000 * MS, LinkLiveness.UNSOLICITED)).isEmpty();
     }
 
     @Test
     void theLongerTimeoutsLastUntilThePeerAnswersAtTheFullRate() {
-        liveness.pace(0, 1000 * MS, 0);
-        liveness.pace(900 * MS, 0, 0);
+        liveness.setKeepAlive(0, 1000 * MS, 0);
+        liveness.setKeepAlive(900 * MS, 0, 0);
 
         assertThat(runUntil(900 * MS, 1400 * MS)).containsExactly("PING@900", "PING@1150", "PING@1400");
-        liveness.ponged(1410 * MS, 1400 * MS);
+        liveness.onPong(1410 * MS, 1400 * MS);
 
         assertThat(runUntil(1410 * MS, 9000 * MS)).contains("SUSPECT@2410", "GIVE_UP@4410");
     }
 
     @Test
     void aLongQueuePostponesTheEndButNotTheSuspicion() {
-        liveness.path(0, 4000 * MS, 0);
+        liveness.reportCongestion(0, 4000 * MS, 0);
         assertThat(runUntil(0, 20_000 * MS)).contains("SUSPECT@1000").endsWith("GIVE_UP@15000");
     }
 
     @Test
     void packetLossPostponesTheEnd() {
-        liveness.path(0, 0, 3);
+        liveness.reportCongestion(0, 0, 3);
         assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@4500");
     }
 
     @Test
     void aPathThatIsHealthyAgainGetsTheUsualTime() {
-        liveness.path(0, 4000 * MS, 3);
+        liveness.reportCongestion(0, 4000 * MS, 3);
         for (int i = 0; i < 150; i++) {
-            liveness.path(0, 40 * MS, 3);
+            liveness.reportCongestion(0, 40 * MS, 3);
         }
         assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@3000");
     }
@@ -204,21 +204,21 @@ class LinkLivenessTest {
     @Test
     void silenceCountsFromTheLastBytesOnAnyLinkOfThePeer() {
         runUntil(0, 2000 * MS);
-        liveness.heardElsewhere(2000 * MS);
+        liveness.receivedOnOtherLink(2000 * MS);
         assertThat(runUntil(2000 * MS, 20_000 * MS)).endsWith("GIVE_UP@5000");
     }
 
     @Test
     void takesNoReceiptForARoundTrip() {
-        liveness.due(0);
-        assertThat(liveness.ponged(MS, OneWayDelay.receipt(0, 0))).isEmpty();
+        liveness.takeDueActions(0);
+        assertThat(liveness.onPong(MS, OneWayDelay.encodeReceipt(0, 0))).isEmpty();
     }
 
     @Test
     void silenceThatASlowerRateAllowedDoesNotCloseTheLinkAtAFasterOne() {
-        liveness.pace(0, 25_000 * MS, 0);
-        liveness.pace(20_000 * MS, 1_000 * MS, 0);
+        liveness.setKeepAlive(0, 25_000 * MS, 0);
+        liveness.setKeepAlive(20_000 * MS, 1_000 * MS, 0);
 
-        assertThat(liveness.due(20_001 * MS)).doesNotContain(GIVE_UP, LinkLiveness.Action.SUSPECT);
+        assertThat(liveness.takeDueActions(20_001 * MS)).doesNotContain(GIVE_UP, LinkLiveness.Action.SUSPECT);
     }
 }

@@ -133,7 +133,7 @@ class LinkOverloadTest {
 
         private static String dial(Node from, InetSocketAddress address) throws Exception {
             CompletableFuture<String> result = new CompletableFuture<>();
-            EventLoop loop = from.service.nextLoop();
+            EventLoop loop = from.service.nextFileLoop();
             Recorder listener = new Recorder() {
                 @Override
                 public void closed(LinkEnd end) {

@@ -84,8 +84,8 @@ class LinkServiceTest {
     void linksAreOnTheEventLoopThatTheirListenerWants(String settings) {
         try (Node a = new Node("a", settings);
                 Node b = new Node("b", settings)) {
-            a.accepted.wantedLoop = a.service.nextLoop();
-            b.accepted.wantedLoop = b.service.nextLoop();
+            a.accepted.wantedLoop = a.service.nextFileLoop();
+            b.accepted.wantedLoop = b.service.nextFileLoop();
             List<Recorder> dialled = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
                 Recorder recorder = new Recorder();
@@ -102,7 +102,7 @@ class LinkServiceTest {
                     .link()
                     .send(
                             24,
-                            Frame.begin(UnpooledByteBufAllocator.DEFAULT, 0),
+                            Frame.allocateHead(UnpooledByteBufAllocator.DEFAULT, 0),
                             List.of(Unpooled.wrappedBuffer(new byte[200_000])));
             await().until(() -> dialled.stream().anyMatch(recorder -> recorder.payloads.size() == 1));
 
@@ -143,7 +143,8 @@ class LinkServiceTest {
         try (Node a = new Node("a", "");
                 Node b = new Node("b", "")) {
             Recorder dialled = open(a, b, TREE);
-            ByteBuf head = Frame.begin(UnpooledByteBufAllocator.DEFAULT, 4).writeInt(7);
+            ByteBuf head =
+                    Frame.allocateHead(UnpooledByteBufAllocator.DEFAULT, 4).writeInt(7);
             ByteBuf first = Unpooled.directBuffer(70_000).writeZero(70_000);
             ByteBuf second = Unpooled.directBuffer(3).writeByte(1).writeByte(2).writeByte(3);
 
@@ -159,7 +160,7 @@ class LinkServiceTest {
             assertThatThrownBy(() -> dialled.link()
                             .send(
                                     FrameTypes.STREAM_FIRST,
-                                    Frame.begin(UnpooledByteBufAllocator.DEFAULT, 0),
+                                    Frame.allocateHead(UnpooledByteBufAllocator.DEFAULT, 0),
                                     List.of(tooLong)))
                     .hasMessageContaining("at most");
             assertThat(tooLong.refCnt()).isZero();
@@ -301,7 +302,7 @@ class LinkServiceTest {
             old.answer(FrameTypes.REFUSED, new CBORMapper().writeValueAsBytes(refused));
             assertThat(dialled.end().cause())
                     .contains("old at 10.0.0.7:7350 runs a Banyan version that is too old for a at ")
-                    .endsWith(WireVersions.UPGRADE_STEP);
+                    .endsWith(WireVersions.UPGRADE_ADVICE);
         }
     }
 

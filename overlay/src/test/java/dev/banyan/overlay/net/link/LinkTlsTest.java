@@ -63,7 +63,7 @@ class LinkTlsTest {
         new Random(1).nextBytes(large);
         try (Node a = new Node("a", "", authority.tls("a", one));
                 Node b = new Node("b", "", authority.tls("b", other))) {
-            b.accepted.wantedLoop = b.service.nextLoop();
+            b.accepted.wantedLoop = b.service.nextFileLoop();
             Recorder dialled = a.dial(b, TREE);
             await().until(() -> dialled.link != null && b.accepted.link != null);
 
@@ -129,13 +129,13 @@ class LinkTlsTest {
             await().until(() -> dialled.link != null && b.accepted.link != null);
             Section renewed = TestAuthority.section(authority.issue("a"));
             CertificateWatch watch = new CertificateWatch(tls, renewed, "a", InstantSource.system());
-            watch.use(renewed);
+            watch.load(renewed);
 
             dialled.link().send(16, Unpooled.wrappedBuffer(new byte[1000]));
             b.accepted.link().send(16, Unpooled.wrappedBuffer(new byte[1000]));
             await().until(() -> b.accepted.payloads.size() == 1 && dialled.payloads.size() == 1);
 
-            watch.use(TestAuthority.section(next.issue("a")));
+            watch.load(TestAuthority.section(next.issue("a")));
 
             assertThat(dialled.end().reason()).isEqualTo(LinkReason.TLS_FAILED);
             Recorder later = a.dial(c, TREE);
@@ -157,7 +157,7 @@ class LinkTlsTest {
             // On its own event loop, the peer cannot read the farewell before it writes.
             sending.loop()
                     .submit(() -> {
-                        new CertificateWatch(tls, next, "a", InstantSource.system()).use(next);
+                        new CertificateWatch(tls, next, "a", InstantSource.system()).load(next);
                         dialled.end();
                         dialled.link().loop().submit(() -> {}).get();
                         for (int i = 0; i < 3; i++) {

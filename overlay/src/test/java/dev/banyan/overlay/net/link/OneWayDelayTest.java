@@ -14,7 +14,7 @@ class OneWayDelayTest {
     private final OneWayDelay delay = new OneWayDelay(0);
 
     private long queueMillisAfter(long arrivedMillis, long totalBytes) {
-        delay.received(OneWayDelay.receipt((arrivedMillis + PEER_AHEAD_MILLIS) * MS, totalBytes));
+        delay.onReceipt(OneWayDelay.encodeReceipt((arrivedMillis + PEER_AHEAD_MILLIS) * MS, totalBytes));
         return delay.queueNanos() / MS;
     }
 

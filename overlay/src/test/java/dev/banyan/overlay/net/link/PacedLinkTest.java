@@ -181,7 +181,7 @@ class PacedLinkTest {
         ByteBuf chunk = Unpooled.directBuffer(65_536).writeZero(65_536);
         try (Node source = new Node("src", "threads = 1\nup-limit = 100000000");
                 Node sink = new Node("dst", "", EmulatedNetwork.NONE, "test", countedIn(sinks))) {
-            Pacer some = source.service.pacer(source.service.nextLoop(), 0);
+            Pacer some = source.service.newPacer(source.service.nextFileLoop(), 0);
             for (int i = 0; i < 2; i++) {
                 Greedy greedy = new Greedy(chunk) {
                     @Override
@@ -230,12 +230,12 @@ class PacedLinkTest {
                         sink.service.boundAddress(), sink.id, "g", new LinkKind.Bulk("t" + i), new Greedy(chunk));
             }
             await().until(() -> sink.service.counters().linksOpened() == 2);
-            source.service.limit(20_000_000, 0);
+            source.service.setRateLimits(20_000_000, 0);
             assertHolds(20_000_000, sink, sinks);
-            source.service.limit(0, 0);
-            sink.service.limit(0, 40_000_000);
+            source.service.setRateLimits(0, 0);
+            sink.service.setRateLimits(0, 40_000_000);
             assertHolds(40_000_000, sink, sinks);
-            sink.service.limit(0, 0);
+            sink.service.setRateLimits(0, 0);
             await().until(() -> measure(sink, sinks).bitsPerSecond() > 80e6);
         }
         assertReleasedByAllLinks(chunk);

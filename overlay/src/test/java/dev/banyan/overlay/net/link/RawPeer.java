@@ -39,7 +39,7 @@ final class RawPeer implements AutoCloseable {
     }
 
     static byte[] frame(int type, byte[] payload) {
-        ByteBuf buffer = FrameEncoder.whole(UnpooledByteBufAllocator.DEFAULT, type, payload);
+        ByteBuf buffer = FrameEncoder.encode(UnpooledByteBufAllocator.DEFAULT, type, payload);
         byte[] bytes = ByteBufUtil.getBytes(buffer);
         buffer.release();
         return bytes;

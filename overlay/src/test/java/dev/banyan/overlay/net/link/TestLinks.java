@@ -196,7 +196,7 @@ public final class TestLinks {
         }
 
         @Override
-        public void rtt(Link measured, long sampleNanos) {
+        public void rttMeasured(Link measured, long sampleNanos) {
             rtts.add(sampleNanos);
         }
 

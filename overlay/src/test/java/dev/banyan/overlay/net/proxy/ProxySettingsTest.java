@@ -32,7 +32,7 @@ class ProxySettingsTest {
     void acceptsTheUsualFormsOfAUrl(String url, String shown, String credentials) {
         HttpProxy proxy = configured(url).proxy().orElseThrow();
 
-        assertThat(proxy).hasToString(shown).isEqualTo(HttpProxy.parse(proxy.secretUrl()));
+        assertThat(proxy).hasToString(shown).isEqualTo(HttpProxy.parse(proxy.urlWithPassword()));
         assertThat(proxy.url().credentials().orElse("")).isEqualTo(credentials);
     }
 

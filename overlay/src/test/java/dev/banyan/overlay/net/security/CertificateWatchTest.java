@@ -50,10 +50,13 @@ class CertificateWatchTest {
     }
 
     private boolean isTakenBy(NodeTls other) {
-        return TlsSelfTest.failure(tls.accepting(ByteBufAllocator.DEFAULT), other.dialling(ByteBufAllocator.DEFAULT))
+        return TlsSelfTest.failure(
+                                tls.newServerHandler(ByteBufAllocator.DEFAULT),
+                                other.newClientHandler(ByteBufAllocator.DEFAULT))
                         == null
                 && TlsSelfTest.failure(
-                                other.accepting(ByteBufAllocator.DEFAULT), tls.dialling(ByteBufAllocator.DEFAULT))
+                                other.newServerHandler(ByteBufAllocator.DEFAULT),
+                                tls.newClientHandler(ByteBufAllocator.DEFAULT))
                         == null;
     }
 
@@ -80,11 +83,11 @@ class CertificateWatchTest {
     void usesFilesThatHaveChangedOnceTheyRest() throws Exception {
         try (NodeTls other = replaceFiles().tls("b", "auto")) {
             assertThat(isTakenBy(other)).isFalse();
-            watch.look();
+            watch.poll();
             assertThat(isTakenBy(other)).as("files that may still be written").isFalse();
-            watch.look();
+            watch.poll();
             assertThat(isTakenBy(other)).isTrue();
-            assertThat(watch.obstacle()).isEmpty();
+            assertThat(watch.loadError()).isEmpty();
         }
     }
 
@@ -96,7 +99,7 @@ class CertificateWatchTest {
             byte[] whole = Files.readAllBytes(key);
             Files.writeString(key, "-----BEGIN PRIVATE");
             for (int i = 0; i < 5; i++) {
-                watch.look();
+                watch.poll();
             }
             assertThat(isTakenBy(friend)).isTrue();
             assertThat(isTakenBy(other)).isFalse();
@@ -104,41 +107,41 @@ class CertificateWatchTest {
                     .singleElement()
                     .asString()
                     .contains("continues to use its previous certificate", "a.key");
-            assertThat(watch.obstacle())
+            assertThat(watch.loadError())
                     .hasValueSatisfying(why -> assertThat(why).contains("banyan.security.key"));
 
             Files.write(key, whole);
-            watch.look();
-            watch.look();
-            assertThat(watch.obstacle()).isEmpty();
+            watch.poll();
+            watch.poll();
+            assertThat(watch.loadError()).isEmpty();
         }
     }
 
     @Test
     void warnsOfCertificatesThatLastForDaysInTheirLastThird() {
-        watch.look();
+        watch.poll();
         assertThat(log.list).isEmpty();
         now = watch.expiry().at().minus(Duration.ofHours(1));
-        watch.look();
+        watch.poll();
         assertThat(logged(Level.WARN)).hasSize(1);
     }
 
     @Test
     void warnsOnceADayFromThirtyDaysOn() throws Exception {
-        watch.use(TestAuthority.section(ours.issueUntil(now.plus(Duration.ofDays(300)), "a")));
+        watch.load(TestAuthority.section(ours.issueUntil(now.plus(Duration.ofDays(300)), "a")));
         log.list.clear();
         Instant end = watch.expiry().at();
         now = end.minus(Duration.ofDays(31));
-        watch.look();
+        watch.poll();
         assertThat(log.list).isEmpty();
         now = end.minus(Duration.ofDays(29));
         for (int hour = 0; hour < 48; hour++) {
-            watch.look();
+            watch.poll();
             now = now.plus(Duration.ofHours(1));
         }
         assertThat(logged(Level.WARN)).hasSize(2).first().asString().contains("expires in 29 days");
         now = end.plus(Duration.ofDays(2));
-        watch.look();
+        watch.poll();
         assertThat(logged(Level.ERROR)).singleElement().asString().contains("expired at");
     }
 }

@@ -36,7 +36,7 @@ class ExpiryTest {
                 .buildIssuedBy(expired)
                 .getCertificate();
 
-        NodeTls.Ends ends = Expiry.ends(
+        NodeTls.Expiries ends = Expiry.expiries(
                 List.of(own, expired.getCertificate()), List.of(expired.getCertificate(), renewed, namesake));
 
         assertThat(ends.first().daysLeft(now)).isEqualTo(10);

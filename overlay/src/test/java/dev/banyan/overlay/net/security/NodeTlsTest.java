@@ -43,7 +43,7 @@ class NodeTlsTest {
         Map<String, Object> security = authority.issue("a");
         security.put("tls-library", library);
         try (NodeTls tls = NodeTls.of(TestAuthority.section(security), "a").orElseThrow()) {
-            assertThat(tls.library()).startsWith(library.equals("jdk") ? "the JDK" : "BoringSSL");
+            assertThat(tls.libraryName()).startsWith(library.equals("jdk") ? "the JDK" : "BoringSSL");
         }
     }
 

@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 class SignerTest {
     private static final byte[] STATEMENT = {1, 2, 3};
 
-    private final KeyPair keys = Certificates.newKeys();
+    private final KeyPair keys = Certificates.newKeyPair();
 
     @BeforeAll
     static void accelerate() {
-        assertThat(Signer.accelerate().toCompletableFuture().join()).isTrue();
+        assertThat(Signer.preloadFastEcdsa().toCompletableFuture().join()).isTrue();
     }
 
     @Test
@@ -48,7 +48,7 @@ class SignerTest {
         byte[] zeros = {0x30, 6, 2, 1, 0, 2, 1, 0};
 
         assertThat(Signer.verifies(keys.getPublic(), new byte[] {1}, valid)).isFalse();
-        assertThat(Signer.verifies(Certificates.newKeys().getPublic(), STATEMENT, valid))
+        assertThat(Signer.verifies(Certificates.newKeyPair().getPublic(), STATEMENT, valid))
                 .isFalse();
         assertThat(List.of(new byte[0], zeros, Arrays.copyOf(valid, 40), Arrays.copyOf(valid, valid.length + 1)))
                 .noneMatch(signature -> Signer.verifies(keys.getPublic(), STATEMENT, signature));
@@ -89,7 +89,7 @@ class SignerTest {
         try (URLClassLoader loader = new URLClassLoader(library, ClassLoader.getPlatformClassLoader())) {
             Class<?> signer = loader.loadClass(Signer.class.getName());
             CompletionStage<?> loaded =
-                    (CompletionStage<?>) signer.getMethod("accelerate").invoke(null);
+                    (CompletionStage<?>) signer.getMethod("preloadFastEcdsa").invoke(null);
 
             assertThat(loaded.toCompletableFuture().join()).isEqualTo(false);
             byte[] signature = (byte[])

@@ -103,7 +103,7 @@ class HttpUrlTest {
     void aSiblingIsParsedLikeAnyOtherUrl(String rest) {
         String text = "http://example" + rest;
 
-        assertThat(HttpUrl.parse("http://user:secret@example/first?token").parseSibling(text))
+        assertThat(HttpUrl.parse("http://user:secret@example/first?token").parseLikelySameServer(text))
                 .isEqualTo(HttpUrl.parse(text));
     }
 }

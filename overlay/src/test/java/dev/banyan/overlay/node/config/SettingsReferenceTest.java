@@ -281,7 +281,7 @@ class SettingsReferenceTest {
     /** Formats a default of {@link NodeConfig#advancedDefaults} in a syntax that a configuration file accepts. */
     private static String literal(Object value) {
         if (value instanceof Duration duration) {
-            return Durations.text(duration).replace(" min", "m").replace(" ", "");
+            return Durations.format(duration).replace(" min", "m").replace(" ", "");
         }
         if (value instanceof Long bytes) {
             long amount = bytes;

@@ -28,7 +28,7 @@ class ContactsFileTest {
 
     @Test
     void format1IsWrittenAndRead() throws IOException {
-        assertThat(ContactsFile.write(SEEDS, new RememberedNetwork(CONTACTS, "")))
+        assertThat(ContactsFile.format(SEEDS, new RememberedNetwork(CONTACTS, "")))
                 .isEqualTo(FORMAT_1);
         assertThat(read(FORMAT_1, SEEDS)).isEqualTo(CONTACTS);
         assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
@@ -37,10 +37,10 @@ class ContactsFileTest {
     @Test
     void thePublicAddressIsAnOptionalLineThatIsNoContact() {
         RememberedNetwork network = new RememberedNetwork(CONTACTS, "203.0.113.7");
-        String text = ContactsFile.write(SEEDS, network);
+        String text = ContactsFile.format(SEEDS, network);
 
         assertThat(text.replace("public address 203.0.113.7\n", "")).isEqualTo(FORMAT_1);
-        assertThat(ContactsFile.read(text.lines().toList(), SEEDS)).isEqualTo(network);
+        assertThat(ContactsFile.parseLines(text.lines().toList(), SEEDS)).isEqualTo(network);
     }
 
     @Test
@@ -58,13 +58,14 @@ class ContactsFileTest {
 
     @Test
     void aPeerCannotAddLinesThroughItsAddress() {
-        assertThat(ContactsFile.write(List.of(), new RememberedNetwork(List.of(SeedAddress.of("a", "h:1\nb h:2")), "")))
+        assertThat(ContactsFile.format(
+                        List.of(), new RememberedNetwork(List.of(SeedAddress.of("a", "h:1\nb h:2")), "")))
                 .isEqualTo("banyan-contacts 1\nseeds\n");
     }
 
     private List<SeedAddress> read(String text, List<String> seeds) throws IOException {
         Files.writeString(directory.resolve("contacts"), text);
-        try (StateDirectory state = StateDirectory.take(directory, "a")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "a")) {
             return state.contacts(seeds).contacts();
         }
     }

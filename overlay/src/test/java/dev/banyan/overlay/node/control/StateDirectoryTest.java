@@ -26,18 +26,18 @@ class StateDirectoryTest {
 
     @Test
     void incarnationsGrowAlsoWhenTheClockWasSetBack() {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             assertThat(state.nextIncarnation(1_000)).isEqualTo(1_000);
             assertThat(state.nextIncarnation(5_000)).isEqualTo(5_000);
         }
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             assertThat(state.nextIncarnation(3_000)).isEqualTo(10_000);
         }
     }
 
     @Test
     void readsTheEdgeEpochOfFormatOneAndIgnoresAnythingElse() throws Exception {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             assertThat(state.edgeEpoch()).isZero();
             Files.writeString(directory.resolve("edges"), "banyan-edges 1\n3\n");
             assertThat(state.edgeEpoch()).isEqualTo(3);
@@ -52,7 +52,7 @@ class StateDirectoryTest {
 
     @Test
     void ignoresAnEdgeEpochWithAFlippedBit() throws Exception {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             state.rememberEdgeEpoch(4);
             Path file = directory.resolve("edges");
             Files.writeString(file, Files.readString(file).replace("\n4\n", "\n5\n"));
@@ -75,8 +75,8 @@ class StateDirectoryTest {
 
     @Test
     void aSecondNodeOfTheDirectoryIsToldWhoHasIt() {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
-            assertThatThrownBy(() -> StateDirectory.take(directory, "n"))
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
+            assertThatThrownBy(() -> StateDirectory.acquire(directory, "n"))
                     .isInstanceOf(OverlayException.class)
                     .hasMessageContaining("node n")
                     .hasMessageContaining("process " + ProcessHandle.current().pid())
@@ -84,21 +84,21 @@ class StateDirectoryTest {
                     .hasMessageContaining("banyan.state-directory");
             assertThat(state.members()).isEmpty();
         }
-        StateDirectory.take(directory, "n").close();
+        StateDirectory.acquire(directory, "n").close();
     }
 
     @Test
     void aSecondPathToTheDirectoryIsTheSameDirectory() throws Exception {
         Path state = Files.createDirectory(directory.resolve("state"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), state);
-        try (StateDirectory first = StateDirectory.take(state, "n")) {
-            assertThatThrownBy(() -> StateDirectory.take(link, "m"))
+        try (StateDirectory first = StateDirectory.acquire(state, "n")) {
+            assertThatThrownBy(() -> StateDirectory.acquire(link, "m"))
                     .isInstanceOf(OverlayException.class)
                     .hasMessageContaining("node m cannot start")
                     .hasMessageContaining(link.toString());
             assertThat(first.members()).isEmpty();
         }
-        StateDirectory.take(link, "m").close();
+        StateDirectory.acquire(link, "m").close();
     }
 
     @Test
@@ -106,10 +106,10 @@ class StateDirectoryTest {
         URL[] classes = {
             StateDirectory.class.getProtectionDomain().getCodeSource().getLocation()
         };
-        try (StateDirectory first = StateDirectory.take(directory, "n");
+        try (StateDirectory first = StateDirectory.acquire(directory, "n");
                 URLClassLoader loader = new OwnStateDirectory(classes)) {
             Method take = loader.loadClass(StateDirectory.class.getName())
-                    .getDeclaredMethod("take", Path.class, String.class);
+                    .getDeclaredMethod("acquire", Path.class, String.class);
             take.setAccessible(true);
             assertThat(take.getDeclaringClass()).isNotEqualTo(StateDirectory.class);
             assertThatThrownBy(() -> take.invoke(null, directory, "m"))
@@ -138,8 +138,8 @@ class StateDirectoryTest {
 
     @Test
     void remembersMembersAndPassesOverWhatIsNoAddress() throws Exception {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
-            state.remember(List.of("host1:1", "host2:2"));
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
+            state.rememberMembers(List.of("host1:1", "host2:2"));
             assertThat(state.members()).containsExactly("host1:1", "host2:2");
             Files.writeString(directory.resolve("members"), "host1:1\n\u0000garbage\nhost3:99999\n");
             assertThat(state.members()).containsExactly("host1:1");
@@ -160,7 +160,7 @@ class StateDirectoryTest {
     @Test
     void noIncarnationIsRepeatedIfBothFilesAreDamagedAndTheClockIsBehind() throws Exception {
         long last = 1_711_111_111_111L;
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             for (long place = 1; place < last; place *= 10) {
                 Files.writeString(directory.resolve("incarnation"), Long.toString(last - place));
                 Files.writeString(directory.resolve("incarnation.copy"), "damaged");
@@ -173,14 +173,14 @@ class StateDirectoryTest {
     @Test
     void aDamagedIncarnationWithoutACopyIsTakenFromTheClock() throws Exception {
         Files.write(directory.resolve("incarnation"), new byte[13]);
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             assertThat(state.nextIncarnation(1_000)).isEqualTo(1_000);
         }
     }
 
     @Test
     void theIncarnationOfAnEarlierReleaseOverridesTheCopy() throws Exception {
-        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+        try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             state.nextIncarnation(1_700_000_012_345L);
             assertThat(directory.resolve("incarnation")).hasContent("1700000012345");
             Files.writeString(directory.resolve("incarnation"), "1700000567890");

@@ -19,8 +19,8 @@ public final class CoreFault {
     public static CompletionStage<Done> handled(Group group, String message) {
         GroupContext context = ((GroupMember) group).context();
         CompletableFuture<Done> handled = new CompletableFuture<>();
-        context.later(() -> {
-            context.tell((core, now) -> {
+        context.runOnLoop(() -> {
+            context.tellCore((core, now) -> {
                 throw new IllegalStateException(message);
             });
             handled.complete(Done.getInstance());

@@ -20,7 +20,7 @@ class LostMembersTest {
     }
 
     private void observe(long second, List<String> group, ClusterView.Member... cluster) {
-        lost.observe(Instant.ofEpochSecond(second), List.of(cluster), group);
+        lost.observeCluster(Instant.ofEpochSecond(second), List.of(cluster), group);
     }
 
     private void loseB() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class StoppedMembersTest {
     private static final Instant STOP = Instant.parse("2026-01-01T00:00:00Z");
     private static final Entry NOTICE =
-            new Entry("web-1", Tables.RESERVED + "stopping", 1, 1, 0, Optional.of(new Value(new byte[1])));
+            new Entry("web-1", Tables.RESERVED_PREFIX + "stopping", 1, 1, 0, Optional.of(new Value(new byte[1])));
 
     private final Tables tables = new Tables("group", 1024, (table, value) -> new CompletableFuture<>());
     private Set<String> present = Set.of();
@@ -23,21 +23,21 @@ class StoppedMembersTest {
     @Test
     void aStoppedMemberOutlastsItsNoticeAndExpires() {
         tables.changed(NOTICE, false);
-        assertThat(stopped.observe(STOP)).extracting(LostMember::name).containsExactly("web-1");
+        assertThat(stopped.refresh(STOP)).extracting(LostMember::name).containsExactly("web-1");
         tables.forgotten(NOTICE);
 
-        assertThat(stopped.observe(STOP.plus(StoppedMembers.KEEP))).hasSize(1);
-        assertThat(stopped.observe(STOP.plus(StoppedMembers.KEEP).plusSeconds(1)))
+        assertThat(stopped.refresh(STOP.plus(StoppedMembers.RETENTION))).hasSize(1);
+        assertThat(stopped.refresh(STOP.plus(StoppedMembers.RETENTION).plusSeconds(1)))
                 .isEmpty();
     }
 
     @Test
     void aMemberThatReturnsIsNoLongerStopped() {
         tables.changed(NOTICE, false);
-        assertThat(stopped.observe(STOP)).hasSize(1);
+        assertThat(stopped.refresh(STOP)).hasSize(1);
 
         present = Set.of("web-1");
 
-        assertThat(stopped.observe(STOP.plusSeconds(30))).isEmpty();
+        assertThat(stopped.refresh(STOP.plusSeconds(30))).isEmpty();
     }
 }

@@ -24,7 +24,7 @@ class SurveyRoundTest {
     void nobodyIsAskedDirectlyIfTheTreeReachesAll() {
         SurveyRound<String> round = round(List.of("a", "b"), List.of("a", "b"));
         List.of("a", "b", "newcomer").forEach(name -> round.responded(name, "tree"));
-        round.treeOver();
+        round.treeQueryEnded();
 
         assertThat(asked).isEmpty();
         assertThat(round.result()).isDone();
@@ -36,7 +36,7 @@ class SurveyRoundTest {
         SurveyRound<String> round = round(List.of("a", "old"), List.of("a", "old"));
         round.responded("a", "tree");
         round.declined("old");
-        round.treeOver();
+        round.treeQueryEnded();
         assertThat(round.result()).isNotDone();
 
         asked.get("old").complete("direct");
@@ -64,7 +64,7 @@ class SurveyRoundTest {
         List<String> names = IntStream.range(100, 200).mapToObj(i -> "n" + i).toList();
         SurveyRound<String> round = round(names, names);
         round.askMissing();
-        assertThat(asked).hasSize(SurveyRound.DIRECT_AT_ONCE_MAX);
+        assertThat(asked).hasSize(SurveyRound.IN_FLIGHT_MAX);
 
         names.forEach(name -> asked.get(name).complete("direct"));
 

@@ -18,7 +18,7 @@ class TrafficSurveyTest {
             1, Map.of(), Map.of(new NodeId("b1", 7, "h:1"), new Exported(500, Site.labelled("new york"))));
 
     private static SurveyedTraffic survey(Map<String, String> responses) {
-        return TrafficSurvey.traffic(
+        return TrafficSurvey.mergeResponses(
                 new GatheredAnswers<>(new TreeMap<>(responses), List.of(), List.of()), new TreeMap<>());
     }
 

@@ -15,7 +15,7 @@ class PauseLogTest {
     private final PauseLog log = new PauseLog();
 
     private void paused(long nowMillis, long pauseMillis) {
-        log.paused(TimeUnit.MILLISECONDS.toNanos(nowMillis), Duration.ofMillis(pauseMillis));
+        log.recordPause(TimeUnit.MILLISECONDS.toNanos(nowMillis), Duration.ofMillis(pauseMillis));
     }
 
     @Test

@@ -58,7 +58,7 @@ class ExpiredSignerTest {
     void aBackdatedMessageIsNotAcceptedAsNewOrFromAStoreThatReceivedItLater() {
         byte[] digests = new byte[BatchSignature.DIGEST_BYTES];
         BatchSignature signature = new BatchSignature(
-                1, digests, sign(Kind.TOPIC, BatchSignature.content(SignedTopic.STREAM, 1, digests)));
+                1, digests, sign(Kind.TOPIC, BatchSignature.signedContent(SignedTopic.STREAM, 1, digests)));
         long micros = TimeUnit.SECONDS.toMicros(whileValid.getEpochSecond());
 
         assertThat(topic.verifier.refusal(SignedTopic.STREAM, signature, micros, true))

@@ -172,7 +172,7 @@ class VerifiedSubscriptionTest {
 
         send(real.get(0));
         subscription.ended(STREAM, EndCause.LOST);
-        subscription.started(STREAM, new StreamPosition(1, 30), LiveEffect.StreamStarted.GO_ON);
+        subscription.started(STREAM, new StreamPosition(1, 30), LiveEffect.StreamStarted.AFTER_LAST_DELIVERED);
         send(real.get(1));
 
         assertThat(heard).containsExactly("1 a", "2 b");

@@ -153,7 +153,7 @@ class KeyClaimsTest {
         MessageKeys keys = rig.databases.get("b").keys();
 
         rig.pass(StoreRig.MAX_AGE.multipliedBy(2));
-        assertThat(rig.connections.get("b").number("SELECT count(*) FROM chunks"))
+        assertThat(rig.connections.get("b").queryLong("SELECT count(*) FROM chunks"))
                 .isZero();
         assertThat(keys.find("orders.eu", "key")).isEqualTo(published(1, 1));
         assertThat(keys.find("orders.us", "key")).isEmpty();
@@ -184,7 +184,7 @@ class KeyClaimsTest {
         rig.store("a", 2, message(1, headers("key.5")));
         rig.store("a", 3, message(1, headers("key.99999999999")));
 
-        assertThat(rig.connections.get("a").number("SELECT count(*) FROM chunks"))
+        assertThat(rig.connections.get("a").queryLong("SELECT count(*) FROM chunks"))
                 .isEqualTo(whole.length + 2);
         assertThat(rig.databases.get("a").keys().find("orders.eu", "key")).isEmpty();
     }
@@ -209,7 +209,7 @@ class KeyClaimsTest {
             node.start();
             node.foreignBytes = node.freeBytes();
             node.write(1, 10);
-            node.store.write(List.of(StoreUpdate.received(stream(1), message(11, headers("key.0")))), synced -> {});
+            node.store.write(List.of(StoreUpdate.ofChunk(stream(1), message(11, headers("key.0")))), synced -> {});
             node.run();
             assertThat(((KeyState) node.ask(request("second", 1))).detail()).contains("disk is full");
 
@@ -225,13 +225,13 @@ class KeyClaimsTest {
         try (LoneStore node = new LoneStore(directory)) {
             node.start();
             node.write(1, 3);
-            node.file.connection().script("DROP TABLE message_keys");
+            node.file.connection().executeScript("DROP TABLE message_keys");
 
             node.start();
 
             assertThat(node.ask(request("first", 1))).isEqualTo(KeyState.of(Verdict.GRANTED, ""));
             assertThat(node.numbers()).hasSize(3);
-            assertThat(node.file.connection().number("PRAGMA user_version")).isEqualTo(3);
+            assertThat(node.file.connection().queryLong("PRAGMA user_version")).isEqualTo(3);
         }
     }
 }

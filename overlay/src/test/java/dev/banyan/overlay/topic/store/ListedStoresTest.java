@@ -35,7 +35,7 @@ class ListedStoresTest {
             "g",
             permissions("stores { \"orders.>\" = [a, b], \"logs.>\" = [a, other] }"),
             MessageSignatures.none());
-    private final ListedStores listed = host.listed();
+    private final ListedStores listed = host.listedStores();
     private final StoreCatalog catalog = new StoreCatalog(host, unsaved -> {}, host.nanos());
 
     static TopicPermissions permissions(String topicSettings) {
@@ -64,20 +64,20 @@ class ListedStoresTest {
     void aRestrictedTopicUsesOnlyItsListedStores() {
         catalog.online(List.of(store("a", 1), store("other", 2)));
 
-        assertThat(catalog.of("orders.eu")).extracting(KnownStore::node).containsExactly("a");
+        assertThat(catalog.storesOf("orders.eu")).extracting(KnownStore::node).containsExactly("a");
         assertThat(catalog.sharingTopicsWith(List.of("orders.*")))
                 .extracting(KnownStore::node)
                 .containsExactly("a");
-        assertThat(catalog.of("news")).hasSize(2);
-        assertThat(catalog.of(ALL)).hasSize(2);
-        assertThat(host.listed().storesAllOf(store("other", 2), ALL)).isFalse();
+        assertThat(catalog.storesOf("news")).hasSize(2);
+        assertThat(catalog.storesOf(ALL)).hasSize(2);
+        assertThat(host.listedStores().storesAllOf(store("other", 2), ALL)).isFalse();
     }
 
     @Test
     void aStoreWithTheIdOfAListedOneIsNotUsedBesideIt() {
         catalog.online(List.of(store("a", 1), store("other", 1)));
 
-        assertThat(catalog.of(ALL)).extracting(KnownStore::node).containsExactly("a");
+        assertThat(catalog.storesOf(ALL)).extracting(KnownStore::node).containsExactly("a");
     }
 
     @Test
@@ -89,17 +89,18 @@ class ListedStoresTest {
         StoreMessage.Page page = new StoreMessage.Page(both, 1, false, 0, 0, new StoreEpoch(1, 0), 1, false);
         List<StoreMessage.Mark> marks = List.of(new StoreMessage.Mark(0, 9, 1), new StoreMessage.Mark(1, 8, 2));
 
-        assertThat(listed.confine("other", LIST, page)).isEqualTo(page.with(both.subList(1, 2)));
-        assertThat(listed.confine(
+        assertThat(listed.filterResponse("other", LIST, page)).isEqualTo(page.withStreams(both.subList(1, 2)));
+        assertThat(listed.filterResponse(
                         "other", new StoreMessage.ReadLog(LIST, 0, 0), new StoreMessage.LogPage(both, marks, 3, false)))
                 .isEqualTo(new StoreMessage.LogPage(
                         both.subList(1, 2), List.of(new StoreMessage.Mark(0, 8, 2)), 3, false));
-        assertThat(listed.confine(
+        assertThat(listed.filterResponse(
                         "other", new StoreMessage.ReadMany(reads), new StoreMessage.Contents(List.of(gone, gone))))
                 .isEqualTo(new StoreMessage.Contents(List.of(nothing, gone)));
-        assertThat(listed.confine("other", new StoreMessage.FindStamps(reads), new StoreMessage.Found(List.of(5L, 6L))))
+        assertThat(listed.filterResponse(
+                        "other", new StoreMessage.FindStamps(reads), new StoreMessage.Found(List.of(5L, 6L))))
                 .isEqualTo(new StoreMessage.Found(List.of(0L, 6L)));
-        assertThat(listed.confine("other", reads.get(0), gone)).isEqualTo(nothing);
+        assertThat(listed.filterResponse("other", reads.get(0), gone)).isEqualTo(nothing);
     }
 
     @Test
@@ -118,12 +119,12 @@ class ListedStoresTest {
             requests.add(request);
             tasks.add(() -> response.accept(new StoreMessage.Clock(5)));
         });
-        fence.hasPassed(store("a", 1), 9, 9, () -> {});
+        fence.tryPass(store("a", 1), 9, 9, () -> {});
         tasks.remove().run();
 
-        assertThat(fence.hasPassed(store("a", 1), 9, 9, () -> {})).isFalse();
+        assertThat(fence.tryPass(store("a", 1), 9, 9, () -> {})).isFalse();
         assertThat(requests).hasSize(1);
         millis += ClockFence.WAIT_MAX.toMillis();
-        assertThat(fence.hasPassed(store("a", 1), 9, 9, () -> {})).isTrue();
+        assertThat(fence.tryPass(store("a", 1), 9, 9, () -> {})).isTrue();
     }
 }

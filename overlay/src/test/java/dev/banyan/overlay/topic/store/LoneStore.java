@@ -71,15 +71,15 @@ final class LoneStore implements AutoCloseable {
                 signatures);
         StoreVolume volume = new StoreVolume() {
             @Override
-            public Room room(Path directory) {
+            public Space spaceOf(Path directory) {
                 onRoom.run();
-                return new Room(diskBytes, freeBytes(), RESERVE_BYTES);
+                return new Space(diskBytes, freeBytes(), RESERVE_BYTES);
             }
 
             @Override
             public boolean reclaim(Path directory, long spareBytes) {
                 cacheBytes = 0;
-                return room(directory).spareBytes() >= spareBytes;
+                return spaceOf(directory).spareBytes() >= spareBytes;
             }
         };
         file = new StoreFile(host, path, volume, () -> isOnlyCopy);
@@ -101,7 +101,7 @@ final class LoneStore implements AutoCloseable {
         List<Boolean> synced = new ArrayList<>();
         for (int number = first; number <= last; number++) {
             millis++;
-            store.write(List.of(StoreUpdate.received(stream(1), chunk(number, number, MESSAGE_BYTES))), synced::add);
+            store.write(List.of(StoreUpdate.ofChunk(stream(1), chunk(number, number, MESSAGE_BYTES))), synced::add);
             run();
         }
         return !synced.contains(false);

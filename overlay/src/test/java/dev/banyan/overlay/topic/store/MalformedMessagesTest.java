@@ -55,7 +55,7 @@ class MalformedMessagesTest {
                         new StoreMessage.Confirmed(new NumberRanges(Collections.singletonList(null)), 0, "", 0),
                         new StoreMessage.Clock(1),
                         new StoreMessage.Purged(1, List.of(), Map.of())))
-                .noneMatch(response -> response.answers(request));
+                .noneMatch(response -> response.isValidResponseTo(request));
     }
 
     @Test

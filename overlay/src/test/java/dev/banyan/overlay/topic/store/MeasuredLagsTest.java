@@ -23,18 +23,18 @@ class MeasuredLagsTest {
                     (name, position) -> CompletableFuture.completedFuture(new DurableReport.DurableSubscriber(
                             name, "self", "orders.eu", false, measurements.incrementAndGet(), true)));
             for (int scrape = 0; scrape < 3; scrape++) {
-                lags.measure();
+                lags.measureIfDue();
                 rig.run();
             }
             rig.pass(MeasuredLags.PAUSE);
             assertThat(lags.latest()).isEqualTo(Map.of("billing", 1L));
 
-            lags.measure();
+            lags.measureIfDue();
             rig.run();
             assertThat(lags.latest()).isEqualTo(Map.of("billing", 2L));
 
             names.positions().clear();
-            lags.measure();
+            lags.measureIfDue();
             assertThat(lags.latest()).isEmpty();
         }
     }

@@ -137,7 +137,8 @@ class RestrictedStoreTest {
         }
 
         assertThat(leadMicros()).isBetween(1_000_000L, 1_001_000L);
-        assertThat(node.store.clock().trusted()).isEqualTo(node.store.clock().wallMicros());
+        assertThat(node.store.clock().trustedTime())
+                .isEqualTo(node.store.clock().wallMicros());
     }
 
     @Test
@@ -183,6 +184,6 @@ class RestrictedStoreTest {
         ResponseSignatures own = new ResponseSignatures(node.host, Optional::empty, node.store.clock());
 
         assertThat(own.rejection(store, challenge, signed)).isEmpty();
-        return own.open(store.withId(announcedId), (StoreMessage.SignedResponse) signed);
+        return own.unwrap(store.withId(announcedId), (StoreMessage.SignedResponse) signed);
     }
 }

@@ -93,8 +93,8 @@ final class RoutedTree {
         }
 
         @Override
-        public void returned(byte[] head) {
-            tasks.add(() -> calls.returned(head));
+        public void undeliverable(byte[] head) {
+            tasks.add(() -> calls.packetReturned(head));
         }
 
         @Override

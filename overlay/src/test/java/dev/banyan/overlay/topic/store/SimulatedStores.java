@@ -122,7 +122,7 @@ final class SimulatedStores implements AutoCloseable {
                 target.unlessDown(
                         latency(),
                         () -> target.store.serve(request, answer -> {
-                            assertThat(answer.answers(request))
+                            assertThat(answer.isValidResponseTo(request))
                                     .as("%s answers %s", answer, request)
                                     .isTrue();
                             unlessDown(latency(), () -> once.accept(answer));
@@ -195,10 +195,10 @@ final class SimulatedStores implements AutoCloseable {
     void startStore(String name) throws Exception {
         Node node = start(name);
         StoreHost host = node.context.host;
-        StoreVolume volume = any -> StoreVolume.Room.UNLIMITED;
+        StoreVolume volume = any -> StoreVolume.Space.UNLIMITED;
         StoreFile file = new StoreFile(host, directory.resolve(name + ".db"), volume, () -> false);
         file.open();
-        file.connection().script("PRAGMA synchronous = OFF");
+        file.connection().executeScript("PRAGMA synchronous = OFF");
         connections.put(name, file.connection());
         node.store = new TopicStore(host, file, volume);
         node.handshake = new ClockHandshake(node.context, node.store.clock());
@@ -212,9 +212,9 @@ final class SimulatedStores implements AutoCloseable {
                 KnownStore.PROTOCOL,
                 0);
         announce();
-        node.handshake.introduced();
+        node.handshake.storesListed();
         node.tap = new Tap((stream, chunk) -> node.handshake.submit(
-                stream, () -> node.store.write(List.of(StoreUpdate.received(stream, chunk)), synced -> {})));
+                stream, () -> node.store.write(List.of(StoreUpdate.ofChunk(stream, chunk)), synced -> {})));
     }
 
     TopicStore store(String name) {

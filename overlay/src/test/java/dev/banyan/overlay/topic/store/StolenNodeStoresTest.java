@@ -65,7 +65,7 @@ class StolenNodeStoresTest {
                 in.get(new byte[in.getShort()]);
             }
             return Optional.ofNullable(Segment.decode(Arrays.copyOfRange(in.array(), in.position(), in.limit())))
-                    .filter(segment -> segment.is(kind) && segment.offset() == 0 && segment.has(Segment.LAST))
+                    .filter(segment -> segment.isKind(kind) && segment.offset() == 0 && segment.hasFlag(Segment.LAST))
                     .map(segment -> new Packet(frame, in.position(), segment));
         }
 
@@ -80,8 +80,8 @@ class StolenNodeStoresTest {
         StoreMessage plain() {
             StoreMessage message = envelope().message();
             return message instanceof StoreMessage.Challenge challenge
-                    ? Envelope.unnest(challenge.request())
-                    : message instanceof SignedResponse signed ? Envelope.unnest(signed.response()) : message;
+                    ? Envelope.decodeNested(challenge.request())
+                    : message instanceof SignedResponse signed ? Envelope.decodeNested(signed.response()) : message;
         }
 
         Sent with(long call, StoreMessage message) {
@@ -184,7 +184,7 @@ class StolenNodeStoresTest {
         confirmFalsely(
                 "orders.edit",
                 (request, response) -> response.envelope().message() instanceof SignedResponse real
-                        ? new SignedResponse(Envelope.nest(lie), real.store(), real.clock(), real.proof())
+                        ? new SignedResponse(Envelope.encodeNested(lie), real.store(), real.clock(), real.proof())
                         : lie);
 
         if (restricted) {
@@ -219,7 +219,7 @@ class StolenNodeStoresTest {
         falseConfirmations.add(copies);
         rig.rewrite(thief);
         durable("pub")
-                .acknowledgements(new StreamKey(lost, publisher).toStreamId(), 1, Duration.ofMinutes(10), Runnable::run)
+                .newAckTracker(new StreamKey(lost, publisher).toStreamId(), 1, Duration.ofMinutes(10), Runnable::run)
                 .await(1, 1, copies);
 
         await(lost).until(() -> copies.isDone() || rejections("pub") > before);
@@ -313,7 +313,7 @@ class StolenNodeStoresTest {
     private String failedConfirmation() {
         CompletableFuture<Integer> copies = new CompletableFuture<>();
         durable("pub")
-                .acknowledgements(new StreamKey(REAL, publisher).toStreamId(), 1, Duration.ofSeconds(1), Runnable::run)
+                .newAckTracker(new StreamKey(REAL, publisher).toStreamId(), 1, Duration.ofSeconds(1), Runnable::run)
                 .await(1, 1, copies);
         return assertThatThrownBy(() -> Await.result(copies, SOON))
                 .hasMessageContaining("stored on 0 of the 1")

@@ -53,7 +53,7 @@ class StoreExpiryTest {
     }
 
     private void store(String node, StreamKey key, Chunk chunk) {
-        rig.write(node, List.of(StoreUpdate.received(key, chunk)));
+        rig.write(node, List.of(StoreUpdate.ofChunk(key, chunk)));
     }
 
     private List<Long> served(String node, StreamKey key) throws Exception {
@@ -69,7 +69,7 @@ class StoreExpiryTest {
     }
 
     private long stored(String node) throws Exception {
-        return rig.connections.get(node).number("SELECT sum(last - first + 1) FROM chunks");
+        return rig.connections.get(node).queryLong("SELECT sum(last - first + 1) FROM chunks");
     }
 
     private static Chunk text(long number, String text) {
@@ -161,7 +161,7 @@ class StoreExpiryTest {
         Path file = directory.resolve("earlier.db");
         try (MessageDatabase earlier =
                 new MessageDatabase(new Sqlite(file), settings(), new StoreClock(() -> 0, () -> 0))) {
-            earlier.write(List.of(StoreUpdate.received(key("config.x", 1), chunk(1, 5))), 1);
+            earlier.write(List.of(StoreUpdate.ofChunk(key("config.x", 1), chunk(1, 5))), 1);
         }
         Sqlite sql = new Sqlite(file);
         try (MessageDatabase later = rig.open(sql)) {
@@ -175,12 +175,12 @@ class StoreExpiryTest {
     void withoutAConfiguredLimitNeitherAgeNorSizeDeletesAMessage() throws Exception {
         Sqlite sql = new Sqlite(directory.resolve("default.db"));
         try (MessageDatabase database = new MessageDatabase(sql, settings(), new StoreClock(() -> 0, () -> 0))) {
-            database.write(List.of(StoreUpdate.received(key("orders.eu", 1), chunk(1, 5))), 1);
+            database.write(List.of(StoreUpdate.ofChunk(key("orders.eu", 1), chunk(1, 5))), 1);
             new StoreCounters(sql).add("bytes", DurableSettings.BYTES_MAX);
 
             database.expiry().expire(Duration.ofDays(40_000).toMillis(), Long.MAX_VALUE, StoreExpiry.TOMBSTONES_MAX);
 
-            assertThat(sql.number("SELECT messages FROM streams")).isEqualTo(5);
+            assertThat(sql.queryLong("SELECT messages FROM streams")).isEqualTo(5);
         }
     }
 
@@ -250,7 +250,7 @@ class StoreExpiryTest {
         for (int bytes = 0; bytes < StoreRig.MAX_BYTES * 9 / 10; ) {
             int topic = random.nextInt(numbers.length);
             Chunk chunk = text(++numbers[topic], "secret" + topic + "x".repeat(random.nextInt(bytesMax)));
-            updates.add(StoreUpdate.received(key("t" + topic, topic), chunk));
+            updates.add(StoreUpdate.ofChunk(key("t" + topic, topic), chunk));
             bytes += chunk.bytes().length + MessageDatabase.ROW_BYTES;
         }
         rig.write("a", updates);
@@ -272,7 +272,7 @@ class StoreExpiryTest {
 
     @Test
     void textThatAnEarlierReleaseDeletedLeavesTheFile() throws Exception {
-        rig.connections.get("a").script("PRAGMA secure_delete = OFF");
+        rig.connections.get("a").executeScript("PRAGMA secure_delete = OFF");
         store("a", key("other", 2), text(1, "public"));
         store("a", key("brief", 1), text(1, "secret".repeat(20_000)));
         store("a", key("brief", 1), text(2, "secret"));
@@ -316,12 +316,12 @@ class StoreExpiryTest {
 
     @Test
     void textThatAnEarlierReleaseLeftInAnInteriorPageLeavesTheFile() throws Exception {
-        rig.connections.get("a").script("PRAGMA secure_delete = OFF");
+        rig.connections.get("a").executeScript("PRAGMA secure_delete = OFF");
         for (int number = 1; number <= 40; number++) {
             store("a", key("other", 2), text(number, "public".repeat(200)));
             store("a", key("eu", 1), text(number, "secret".repeat(200)));
         }
-        rig.connections.get("a").script("PRAGMA secure_delete = ON");
+        rig.connections.get("a").executeScript("PRAGMA secure_delete = ON");
 
         purge("a", "orders.eu");
         rig.pass(Duration.ofSeconds(1));

@@ -58,7 +58,7 @@ class StoreFileTest {
     }
 
     private void eraseRootOf(String table) throws Exception {
-        erasePage(node.file.connection().number("SELECT rootpage FROM sqlite_master WHERE name = ?", table));
+        erasePage(node.file.connection().queryLong("SELECT rootpage FROM sqlite_master WHERE name = ?", table));
     }
 
     private boolean reportsLoss() {
@@ -190,7 +190,7 @@ class StoreFileTest {
         long second = node.store.id();
         node.file
                 .connection()
-                .script(
+                .executeScript(
                         "PRAGMA writable_schema = ON; UPDATE sqlite_master SET sql = 'CREATE x' WHERE name = 'streams'; PRAGMA writable_schema = RESET");
         node.list();
 
@@ -202,7 +202,7 @@ class StoreFileTest {
 
     @Test
     void aFileOfALaterReleaseIsLeftAloneAndRequestsFailAtOnce() throws Exception {
-        node.file.connection().script("PRAGMA user_version = 99");
+        node.file.connection().executeScript("PRAGMA user_version = 99");
         node.close();
         byte[] content = Files.readAllBytes(node.path);
         node.start();
@@ -254,12 +254,12 @@ class StoreFileTest {
 
     @Test
     void writesProceedDuringABackupButClosingWaits() throws Exception {
-        node.store.write(List.of(StoreUpdate.received(stream(1), chunk(11, 110, 50_000))), synced -> {});
+        node.store.write(List.of(StoreUpdate.ofChunk(stream(1), chunk(11, 110, 50_000))), synced -> {});
         node.run();
         Path target = backups.resolve("backup.db");
         CompletableFuture<DurableBackup> backup = node.store.backUp(target);
         List<Boolean> synced = new ArrayList<>();
-        node.store.write(List.of(StoreUpdate.received(stream(1), chunk(111, 111))), synced::add);
+        node.store.write(List.of(StoreUpdate.ofChunk(stream(1), chunk(111, 111))), synced::add);
         CompletableFuture<Void> closed = node.store.close();
         assertThatThrownBy(() -> node.store.backUp(target).getNow(null)).hasMessageContaining("another backup");
         node.run();
@@ -294,13 +294,13 @@ class StoreFileTest {
     @Test
     void aSalvageKeepsTheOrderAcrossPublishersAndTheirEnds() throws Exception {
         for (StoreUpdate update : List.of(
-                StoreUpdate.received(stream(2), chunk(1, 1)),
-                StoreUpdate.received(stream(1), chunk(11, 11)),
-                StoreUpdate.reached(stream(2), 3, true))) {
+                StoreUpdate.ofChunk(stream(2), chunk(1, 1)),
+                StoreUpdate.ofChunk(stream(1), chunk(11, 11)),
+                StoreUpdate.ofLastNumber(stream(2), 3, true))) {
             node.store.write(List.of(update), synced -> {});
             node.run();
         }
-        node.file.failed(new SQLiteException("injected", SQLiteErrorCode.SQLITE_CORRUPT));
+        node.file.recordFailure(new SQLiteException("injected", SQLiteErrorCode.SQLITE_CORRUPT));
 
         node.pass(SECOND);
 

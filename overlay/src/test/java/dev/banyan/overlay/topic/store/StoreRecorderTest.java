@@ -7,10 +7,10 @@ import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.engine.live.OutgoingStream;
 import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.SubscriberListener;
-import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.LiveUsage;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +52,12 @@ class StoreRecorderTest {
         }
 
         @Override
-        public CompletionStage<LiveUse> use() {
+        public CompletionStage<LiveUsage> resourceUsage() {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public CompletionStage<List<TopicUse>> topics() {
+        public CompletionStage<List<TopicStatistics>> topics() {
             throw new UnsupportedOperationException();
         }
 

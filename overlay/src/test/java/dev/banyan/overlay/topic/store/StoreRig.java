@@ -69,7 +69,7 @@ final class StoreRig implements AutoCloseable {
                 host,
                 new StoreCatalog(host, unsaved -> {}, host.nanos()),
                 (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
-                    assertThat(answer.answers(request)).isTrue();
+                    assertThat(answer.isValidResponseTo(request)).isTrue();
                     response.accept(answer);
                 }),
                 () -> false,
@@ -84,10 +84,10 @@ final class StoreRig implements AutoCloseable {
             connections.get(node).close();
         }
         files.put(node, Files.createTempFile(directory, "with ?#% " + node, ".db"));
-        StoreVolume volume = any -> StoreVolume.Room.UNLIMITED;
+        StoreVolume volume = any -> StoreVolume.Space.UNLIMITED;
         StoreFile file = new StoreFile(context.host, files.get(node), volume, () -> false);
         file.open();
-        file.connection().script("PRAGMA synchronous = OFF");
+        file.connection().executeScript("PRAGMA synchronous = OFF");
         connections.put(node, file.connection());
         databases.put(node, file.database());
         stores.put(node, new TopicStore(context.host, file, volume));
@@ -119,7 +119,7 @@ final class StoreRig implements AutoCloseable {
     }
 
     void interrupt(String node) {
-        stores.get(node).interrupted();
+        stores.get(node).recordInterruption();
     }
 
     private KnownStore known(String node) {
@@ -156,7 +156,7 @@ final class StoreRig implements AutoCloseable {
     }
 
     void store(String node, int stream, Chunk chunk) {
-        write(node, List.of(StoreUpdate.received(stream(stream), chunk)));
+        write(node, List.of(StoreUpdate.ofChunk(stream(stream), chunk)));
     }
 
     void write(String node, List<StoreUpdate> updates) {

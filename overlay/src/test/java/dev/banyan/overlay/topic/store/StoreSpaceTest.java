@@ -34,7 +34,7 @@ class StoreSpaceTest {
     private void start() throws Exception {
         node.start();
         // The log would otherwise be larger than this disk.
-        node.file.connection().script("PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 16");
+        node.file.connection().executeScript("PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 16");
     }
 
     @Test
@@ -145,7 +145,7 @@ class StoreSpaceTest {
         assertThat(node.write(121, 121)).isTrue();
         node.pass(Duration.ofSeconds(1));
         assertThat(node.numbers()).hasSize(20).endsWith(121L);
-        assertThat(Files.size(Sqlite.logOf(node.path))).isLessThan(2 * MIB);
+        assertThat(Files.size(Sqlite.walOf(node.path))).isLessThan(2 * MIB);
     }
 
     private void storeAsEarlierRelease(int last) throws Exception {

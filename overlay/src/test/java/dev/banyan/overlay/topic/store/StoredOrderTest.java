@@ -58,7 +58,7 @@ class StoredOrderTest {
     }
 
     private void write(String store, StreamKey stream, Chunk chunk) {
-        world.store(store).write(List.of(StoreUpdate.received(stream, chunk)), synced -> {});
+        world.store(store).write(List.of(StoreUpdate.ofChunk(stream, chunk)), synced -> {});
         world.run(Duration.ofMillis(20));
     }
 
@@ -126,7 +126,7 @@ class StoredOrderTest {
     private CompletableFuture<ReadPosition> lastValues() {
         ReadPosition position = new ReadPosition(KEY, StoreMessage.ANY_TIME, Map.of());
         CompletableFuture<ReadPosition> fixed = new CompletableFuture<>();
-        StartBaseline baseline = new StartBaseline(client.context, position, true, () -> fixed.complete(position));
+        BacklogSkipper baseline = new BacklogSkipper(client.context, position, true, () -> fixed.complete(position));
         for (int tick = 0; tick < 100; tick++) {
             world.after(tick * 200L * SimulatedStores.MILLIS, baseline::advance);
         }
@@ -161,7 +161,7 @@ class StoredOrderTest {
         world.freeze("b");
 
         CompletableFuture<ReadPosition> position = lastValues();
-        world.run(StoreContext.ORDER_WAIT.plusSeconds(2));
+        world.run(StoreContext.REPLAY_WAIT_MAX.plusSeconds(2));
 
         assertThat(wanted(position)).containsExactly(stream(1));
     }
@@ -208,11 +208,11 @@ class StoredOrderTest {
 
         for (int second = 0; second < 400; second += 2) {
             if (second == 60) {
-                world.connection("a").script("PRAGMA max_page_count = " + (diskFull ? 1 : 1000));
+                world.connection("a").executeScript("PRAGMA max_page_count = " + (diskFull ? 1 : 1000));
                 write("a", stream(1), chunk(1, 1, 100_000));
             } else if (second == 300) {
                 assertThat(heard).hasSize(diskFull ? 0 : 1);
-                world.connection("a").script("PRAGMA max_page_count = 1000");
+                world.connection("a").executeScript("PRAGMA max_page_count = 1000");
             }
             merger.tick();
             world.run(Duration.ofSeconds(2));
@@ -226,7 +226,7 @@ class StoredOrderTest {
     void oneRequestReadsATopicHoweverManyPublishersOtherTopicsHave(String key) {
         world.stopRepairs();
         List<StoreUpdate> others = IntStream.rangeClosed(1, 1100)
-                .mapToObj(number -> StoreUpdate.received(stream(number), chunk(1, 1)))
+                .mapToObj(number -> StoreUpdate.ofChunk(stream(number), chunk(1, 1)))
                 .toList();
         world.store("a").write(others, synced -> {});
         for (String topic : List.of("orders.config", "orders.config.é")) {
@@ -248,7 +248,7 @@ class StoredOrderTest {
             Files.copy(stored, file);
         }
         Sqlite sql = new Sqlite(file);
-        sql.script("""
+        sql.executeScript("""
             ALTER TABLE chunks ADD COLUMN checksum INTEGER; PRAGMA user_version = 2;
             DELETE FROM chunks; DELETE FROM streams;
             INSERT INTO streams (id, topic, node, life, number, revision, last, micros, expired) VALUES
@@ -263,7 +263,7 @@ class StoredOrderTest {
         try (Sqlite sql = version2()) {
             StoreSchema.migrate(sql);
 
-            assertThat(new StoreLog(sql).after(List.of(KEY), 0, 10))
+            assertThat(new StoreLog(sql).marksAfter(List.of(KEY), 0, 10))
                     .map(mark -> mark.stream() + ":" + mark.last())
                     .containsExactly("2:4", "1:1", "2:5", "1:2", "1:3");
         }
@@ -272,14 +272,14 @@ class StoredOrderTest {
     @Test
     void aMigrationThatBreaksOffLeavesTheEarlierVersion() throws Exception {
         try (Sqlite sql = version2()) {
-            sql.script("PRAGMA max_page_count = " + (sql.number("PRAGMA page_count") + 4));
+            sql.executeScript("PRAGMA max_page_count = " + (sql.queryLong("PRAGMA page_count") + 4));
             assertThatThrownBy(() -> StoreSchema.migrate(sql)).hasMessageContaining("full");
-            assertThat(sql.number("PRAGMA user_version")).isEqualTo(2);
+            assertThat(sql.queryLong("PRAGMA user_version")).isEqualTo(2);
 
-            sql.script("PRAGMA max_page_count = 1000");
+            sql.executeScript("PRAGMA max_page_count = 1000");
             StoreSchema.migrate(sql);
 
-            assertThat(sql.number("SELECT count(*) FROM marks")).isEqualTo(5);
+            assertThat(sql.queryLong("SELECT count(*) FROM marks")).isEqualTo(5);
         }
     }
 }

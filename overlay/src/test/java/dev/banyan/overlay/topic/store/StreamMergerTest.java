@@ -106,7 +106,7 @@ class StreamMergerTest {
         merger.received(stream(1), chunk(1, 1));
 
         merger.received(forged, chunk(2, 2));
-        rig.write("a", List.of(StoreUpdate.received(forged, chunk(1, 3))));
+        rig.write("a", List.of(StoreUpdate.ofChunk(forged, chunk(1, 3))));
         pass(A_PASS);
 
         assertThat(heard).containsExactly("1:1");
@@ -172,7 +172,7 @@ class StreamMergerTest {
     void aNewNameIsToldOfMessagesPublishedWhileItWaitedForAStore() {
         rig.online();
         position = new ReadPosition(new TopicFilter(pattern).key(), StoreMessage.ANY_TIME, Map.of());
-        StartBaseline baseline = new StartBaseline(rig.context, position, false, () -> {});
+        BacklogSkipper baseline = new BacklogSkipper(rig.context, position, false, () -> {});
         baseline.advance();
         rig.pass(A_PASS);
         rig.store(
@@ -318,13 +318,13 @@ class StreamMergerTest {
 
     @Test
     void whatAFullDiskRefusedIsStoredLaterOrBecomesAGap() throws Exception {
-        rig.connections.get("a").script("PRAGMA max_page_count = 1");
+        rig.connections.get("a").executeScript("PRAGMA max_page_count = 1");
         rig.write(
                 "a",
                 List.of(
-                        StoreUpdate.received(stream(1), chunk(1, 1, UnwrittenUpdates.BYTES_MAX)),
-                        StoreUpdate.received(stream(2), chunk(1, 1))));
-        rig.connections.get("a").script("PRAGMA max_page_count = 1000");
+                        StoreUpdate.ofChunk(stream(1), chunk(1, 1, UnwrittenUpdates.BYTES_MAX)),
+                        StoreUpdate.ofChunk(stream(2), chunk(1, 1))));
+        rig.connections.get("a").executeScript("PRAGMA max_page_count = 1000");
         rig.pass(A_PASS);
         rig.repair("b", "a");
 
@@ -336,13 +336,13 @@ class StreamMergerTest {
     @Test
     @Tag("long")
     void tooManyPublishersDuringAFullDiskAreAnInterruption() throws Exception {
-        rig.connections.get("a").script("PRAGMA max_page_count = 1");
+        rig.connections.get("a").executeScript("PRAGMA max_page_count = 1");
         rig.write(
                 "a",
                 IntStream.rangeClosed(1, UnwrittenUpdates.STREAMS_MAX + 1)
-                        .mapToObj(number -> StoreUpdate.reached(stream(number), 1, true))
+                        .mapToObj(number -> StoreUpdate.ofLastNumber(stream(number), 1, true))
                         .toList());
-        rig.connections.get("a").script("PRAGMA max_page_count = 1000");
+        rig.connections.get("a").executeScript("PRAGMA max_page_count = 1000");
         rig.pass(A_PASS);
 
         subscribe(ALL, new StartAt(1), 0);
@@ -354,7 +354,7 @@ class StreamMergerTest {
     void closingAPublisherDoesNotMoveItsMessagesBehindLaterOnes() {
         rig.store("a", 1, chunk(1, 1));
         rig.store("a", 2, chunk(1, 1));
-        rig.write("a", List.of(StoreUpdate.reached(stream(1), 1, true)));
+        rig.write("a", List.of(StoreUpdate.ofLastNumber(stream(1), 1, true)));
         subscribe(ALL.withDurableName("n"));
         merger.started(stream(1), 1);
         merger.ended(stream(1), 0, EndCause.CLOSED);

@@ -55,8 +55,8 @@ class StuckLogTest {
         Path original = source.resolve("messages.db");
         Path file = disk.resolve("messages.db");
         try (Sqlite sql = new Sqlite(original)) {
-            sql.script("CREATE TABLE t (content)");
-            sql.truncateLog();
+            sql.executeScript("CREATE TABLE t (content)");
+            sql.truncateWal();
             for (int row = 0; row < 3; row++) {
                 sql.update("INSERT INTO t VALUES (randomblob(40000))");
             }
@@ -64,15 +64,15 @@ class StuckLogTest {
             boolean killed = true;
             for (int killedAt = 1; killed; killedAt++) {
                 Files.copy(original, file, StandardCopyOption.REPLACE_EXISTING);
-                Files.copy(Sqlite.logOf(original), Sqlite.logOf(file));
+                Files.copy(Sqlite.walOf(original), Sqlite.walOf(file));
                 long capacityBytes = usedBytes();
                 StuckLog.detach(file, sql.committedFrames());
                 try {
-                    StuckLog.finish(file, full(capacityBytes, killedAt));
+                    StuckLog.applyDetached(file, full(capacityBytes, killedAt));
                     killed = false;
                     assertThat(killedAt).isGreaterThan(20);
                 } catch (Killed e) {
-                    StuckLog.finish(file, full(capacityBytes, 0));
+                    StuckLog.applyDetached(file, full(capacityBytes, 0));
                 }
 
                 assertThat(disk.toFile().list()).containsExactly("messages.db");

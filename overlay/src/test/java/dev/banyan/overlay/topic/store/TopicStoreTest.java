@@ -79,14 +79,14 @@ class TopicStoreTest {
 
     @Test
     void aFullDiskFailsTheAcknowledgementAndTheStoreRecovers() throws Exception {
-        rig.connections.get("b").script("PRAGMA max_page_count = 1");
+        rig.connections.get("b").executeScript("PRAGMA max_page_count = 1");
         CompletableFuture<Integer> first = copies(1, 1);
         rig.store("a", 1, chunk(1, 1, 100_000));
         rig.store("b", 1, chunk(1, 1, 100_000));
         assertThatThrownBy(() -> first.getNow(0))
                 .hasMessageContainingAll("1 of the 2", "b cannot write", "disk is full");
 
-        rig.connections.get("b").script("PRAGMA max_page_count = 1000");
+        rig.connections.get("b").executeScript("PRAGMA max_page_count = 1000");
         rig.store("a", 1, chunk(2, 2));
         rig.repair("b", "a");
         assertThat(copies(2, 2)).isCompletedWithValue(2);
@@ -104,7 +104,8 @@ class TopicStoreTest {
         rig.connections.get("a").update("UPDATE chunks SET content = ? WHERE first = 2", (Object) flipped);
 
         assertThat(read(rig.databases.get("a"))).extracting(Chunk::first).containsExactly(1L);
-        assertThat(rig.databases.get("a").synced(stream(1)).contains(2, 2)).isFalse();
+        assertThat(rig.databases.get("a").syncedRanges(stream(1)).contains(2, 2))
+                .isFalse();
 
         rig.repair("a", "b");
         assertThat(read(rig.databases.get("a")))
@@ -145,7 +146,7 @@ class TopicStoreTest {
         rig.repair("a", "b");
 
         assertThat(read(rig.databases.get("a")).get(0).first()).isEqualTo(21);
-        assertThat(rig.connections.get("a").number("PRAGMA page_count") * 16_384)
+        assertThat(rig.connections.get("a").queryLong("PRAGMA page_count") * 16_384)
                 .isLessThan(2L * StoreRig.MAX_BYTES);
     }
 
@@ -186,7 +187,7 @@ class TopicStoreTest {
         StoreClock behind = new StoreClock(host.nanoClock(), () -> host.millis() - 600_000);
 
         new ClockHandshake(rig.context, behind)
-                .introducedByParent(List.of(new KnownStore(
+                .storesListedByParent(List.of(new KnownStore(
                         lost.node(), lost.id(), lost.address(), lost.patterns(), 1, host.millis() + 1, 1, 0)));
 
         assertThat(behind.next()).isGreaterThan(purgeStamp);
@@ -218,13 +219,13 @@ class TopicStoreTest {
         }
         try (MessageDatabase database = rig.open(new Sqlite(file))) {
             assertThat(read(database).get(0).bytes()).isEqualTo(chunk(1, 3, 5).bytes());
-            assertThat(database.synced(stream(1))).isEqualTo(NumberRanges.NONE.plus(1, 3));
+            assertThat(database.syncedRanges(stream(1))).isEqualTo(NumberRanges.NONE.plus(1, 3));
         }
     }
 
     @Test
     void refusesADatabaseOfALaterVersion() throws Exception {
-        rig.connections.get("a").script("PRAGMA user_version = 4");
+        rig.connections.get("a").executeScript("PRAGMA user_version = 4");
 
         assertThatThrownBy(() -> rig.open(rig.connections.get("a"))).hasMessageContaining("format version 4");
     }
@@ -244,7 +245,7 @@ class TopicStoreTest {
 
         assertThat(position.isFinished(stream(65).publisher())).isTrue();
         assertThat(position.lag()).isEqualTo(4);
-        assertThat(position.nextPage(7, true))
+        assertThat(position.nextPageRequest(7, true))
                 .isEqualTo(new StoreMessage.ListStreams(List.of("orders.eu"), 9, 5, Set.of(), true));
         assertThatThrownBy(() -> names.claim("damaged", "orders.eu"))
                 .hasMessageContainingAll("damaged.json", "subscriber remove");
@@ -287,7 +288,7 @@ class TopicStoreTest {
     @Test
     void aDamagedListInventsNoStore() throws Exception {
         StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, 0);
-        catalog.learn("""
+        catalog.importStores("""
     {"version":1,"stores":[{"node":"c","id":7,"address":"x","patterns":["orders.>"],
     "maxAgeMillis":60000,"offlineSinceMillis":0}]}""".getBytes(StandardCharsets.UTF_8));
 
@@ -304,7 +305,7 @@ class TopicStoreTest {
     {"version":1,"stores":[{"node":"c","id":7,"address":"x","patterns":["orders.>"],
     "maxAgeMillis":60000,"offlineSinceMillis":0}]}""");
         StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.nanos());
-        assertThat(catalog.of("orders.eu")).map(KnownStore::online).containsExactly(false);
+        assertThat(catalog.storesOf("orders.eu")).map(KnownStore::online).containsExactly(false);
 
         rig.pass(Duration.ofMinutes(1));
         assertThat(catalog.all()).isEmpty();
@@ -339,10 +340,10 @@ class TopicStoreTest {
         List<KnownStore> invalid = List.of(
                 new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0, 0, 0));
         rig.context.catalog.online(invalid);
-        rig.context.catalog.learn(
+        rig.context.catalog.importStores(
                 Encoding.encode(TopicCodec.json(StoreCatalog.Saved.class), new StoreCatalog.Saved(1, invalid)));
 
-        assertThat(rig.context.catalog.of("orders.eu"))
+        assertThat(rig.context.catalog.storesOf("orders.eu"))
                 .extracting(KnownStore::node)
                 .containsExactly("a", "b");
     }

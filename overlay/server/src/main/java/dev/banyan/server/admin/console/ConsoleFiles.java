@@ -67,13 +67,13 @@ public final class ConsoleFiles extends AllDirectives {
         files.put("console.css", new Entry(DIRECTORY + "console.css", CSS));
         files.put("icon.svg", new Entry(DIRECTORY + "icon.svg", MediaTypes.IMAGE_SVG_XML.toContentType()));
         SCRIPTS.forEach(name -> files.put(name + ".js", new Entry(DIRECTORY + name + ".js", SCRIPT)));
-        library("d3-hierarchy", "dist/d3-hierarchy.min.js", SCRIPT);
-        library("uplot", "dist/uPlot.esm.js", SCRIPT);
-        library("uplot", "dist/uPlot.min.css", CSS);
+        addLibrary("d3-hierarchy", "dist/d3-hierarchy.min.js", SCRIPT);
+        addLibrary("uplot", "dist/uPlot.esm.js", SCRIPT);
+        addLibrary("uplot", "dist/uPlot.min.css", CSS);
     }
 
     /** Adds a file of a WebJar. An application that embeds the node may not have the WebJar on its class path. */
-    private void library(String name, String file, ContentType type) {
+    private void addLibrary(String name, String file, ContentType type) {
         version(name)
                 .ifPresent(version -> files.put(
                         file.substring(file.lastIndexOf('/') + 1),

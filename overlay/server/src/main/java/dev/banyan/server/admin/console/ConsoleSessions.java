@@ -26,8 +26,8 @@ public final class ConsoleSessions {
 
     private final LongSupplier nanoClock;
     private final String cookieName;
-    private final Map<String, Grant> codes = new LinkedHashMap<>();
-    private final Map<String, Grant> sessions = new LinkedHashMap<>();
+    private final Map<String, Validity> codes = new LinkedHashMap<>();
+    private final Map<String, Validity> sessions = new LinkedHashMap<>();
 
     /** The permissions of a session. */
     public enum Scope {
@@ -37,17 +37,17 @@ public final class ConsoleSessions {
         READING
     }
 
-    private record Grant(Scope scope, long expiresNanos) {}
+    private record Validity(Scope scope, long expiresNanos) {}
 
     /** The values of a session's cookie and {@link SessionKey}. A request needs both. */
-    public record Proof(String cookie, String key) {
+    public record Credentials(String cookie, String key) {
         private String secret() {
             return cookie + " " + key;
         }
     }
 
     /** A session that has just begun. */
-    public record Opened(Proof proof, Scope scope) {}
+    public record NewSession(Credentials proof, Scope scope) {}
 
     public ConsoleSessions() {
         this(System::nanoTime);
@@ -68,47 +68,47 @@ public final class ConsoleSessions {
     /** Returns a code that opens one session with this scope within {@link #CODE_LIFETIME}. */
     public synchronized String newCode(Scope scope) {
         String code = secret();
-        grant(codes, CODES_MAX, code, scope, CODE_LIFETIME);
+        register(codes, CODES_MAX, code, scope, CODE_LIFETIME);
         return code;
     }
 
     /** Begins a session; empty if the code is unknown, used or expired. */
-    public synchronized Optional<Opened> open(String code) {
+    public synchronized Optional<NewSession> open(String code) {
         Optional<Scope> scope = scope(codes, code);
         codes.remove(digest(code));
         return scope.map(granted -> {
-            Proof proof = new Proof(secret(), secret());
-            grant(sessions, SESSIONS_MAX, proof.secret(), granted, SESSION_LIFETIME);
-            return new Opened(proof, granted);
+            Credentials proof = new Credentials(secret(), secret());
+            register(sessions, SESSIONS_MAX, proof.secret(), granted, SESSION_LIFETIME);
+            return new NewSession(proof, granted);
         });
     }
 
     /** Returns the scope of a session; empty if it is unknown or has expired. */
-    public synchronized Optional<Scope> scope(Proof proof) {
+    public synchronized Optional<Scope> scope(Credentials proof) {
         return scope(sessions, proof.secret());
     }
 
     /** Ends a session, if there is one. */
-    public synchronized void end(Proof proof) {
+    public synchronized void end(Credentials proof) {
         sessions.remove(digest(proof.secret()));
     }
 
-    private void grant(Map<String, Grant> grants, int countMax, String secret, Scope scope, Duration lifetime) {
-        grants.values().removeIf(grant -> grant.expiresNanos() - nanoClock.getAsLong() <= 0);
-        if (grants.size() >= countMax) {
-            grants.remove(grants.keySet().iterator().next());
+    private void register(Map<String, Validity> byDigest, int countMax, String secret, Scope scope, Duration lifetime) {
+        byDigest.values().removeIf(grant -> grant.expiresNanos() - nanoClock.getAsLong() <= 0);
+        if (byDigest.size() >= countMax) {
+            byDigest.remove(byDigest.keySet().iterator().next());
         }
-        grants.put(digest(secret), new Grant(scope, nanoClock.getAsLong() + lifetime.toNanos()));
+        byDigest.put(digest(secret), new Validity(scope, nanoClock.getAsLong() + lifetime.toNanos()));
     }
 
-    private Optional<Scope> scope(Map<String, Grant> grants, String secret) {
-        return Optional.ofNullable(grants.get(digest(secret)))
+    private Optional<Scope> scope(Map<String, Validity> byDigest, String secret) {
+        return Optional.ofNullable(byDigest.get(digest(secret)))
                 .filter(grant -> grant.expiresNanos() - nanoClock.getAsLong() > 0)
-                .map(Grant::scope);
+                .map(Validity::scope);
     }
 
     private static String secret() {
-        return AdminToken.random().digits();
+        return AdminToken.random().secret();
     }
 
     /** Look-ups use the digest, so that their timing does not reveal the secret. */

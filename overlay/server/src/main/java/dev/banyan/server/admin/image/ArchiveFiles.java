@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.Scratch;
-import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.server.admin.upload.GzipMembers;
 import dev.banyan.server.admin.upload.UploadLimits;
 import dev.banyan.server.mirror.oci.ManifestTypes;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveFiles {
     private static final int ENTRIES_MAX = 50_000;
     private static final int NAME_CHARS_MAX = 300;
-    private static final int LINKS_MAX = 8;
+    private static final int LINK_HOPS_MAX = 8;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int WRITE_BYTES = 256 * 1024;
 
@@ -70,11 +70,11 @@ final class ArchiveFiles {
     private final Map<String, Stored> files = new HashMap<>();
     private final Map<String, String> links = new HashMap<>();
     private final long bytesMax;
-    private final Claim room;
+    private final SpaceClaim diskClaim;
     private final byte[] buffer = new byte[WRITE_BYTES];
 
-    private ArchiveFiles(Path directory, long bytesMax, Claim room) {
-        this.room = room;
+    private ArchiveFiles(Path directory, long bytesMax, SpaceClaim diskClaim) {
+        this.diskClaim = diskClaim;
         this.directory = directory;
         this.bytesMax = bytesMax;
     }
@@ -83,10 +83,11 @@ final class ArchiveFiles {
      * Reads an archive, which may be gzipped, into an empty directory.
      *
      * @param bytesMax the limit of its uncompressed size
-     * @param room is charged for the files as they are written
+     * @param diskClaim is charged for the files as they are written
      */
-    static ArchiveFiles read(InputStream archive, Path directory, long bytesMax, Claim room) throws IOException {
-        ArchiveFiles files = new ArchiveFiles(directory, bytesMax, room);
+    static ArchiveFiles read(InputStream archive, Path directory, long bytesMax, SpaceClaim diskClaim)
+            throws IOException {
+        ArchiveFiles files = new ArchiveFiles(directory, bytesMax, diskClaim);
         try (LimitedInput in = files.uncompressed(archive)) {
             files.readEntries(in);
             // Read to the end, so that the gzip checksum is verified.
@@ -133,9 +134,9 @@ final class ArchiveFiles {
                 throw new IOException(
                         "it has more than " + ENTRIES_MAX + " files; use 'docker save', not 'docker export'");
             }
-            headers.allow(Long.MAX_VALUE);
+            headers.setRemaining(Long.MAX_VALUE);
             add(entry, tar);
-            headers.allow(HEADER_BYTES_MAX);
+            headers.setRemaining(HEADER_BYTES_MAX);
         }
         if (count == 0) {
             throw new IOException("it is empty or not a tar archive; check the command that has written it");
@@ -191,7 +192,7 @@ final class ArchiveFiles {
         try (OutputStream out = new DigestOutputStream(Files.newOutputStream(path), digest)) {
             long bytes = 0;
             for (int count; (count = content.readNBytes(buffer, 0, buffer.length)) > 0; bytes += count) {
-                room.write(count);
+                diskClaim.beforeWrite(count);
                 out.write(buffer, 0, count);
             }
             return new Stored(Sha256.text(digest.digest()), bytes, path);
@@ -201,7 +202,7 @@ final class ArchiveFiles {
     /** Returns the file with this name, following links; empty if the name leads to no file of the archive. */
     Optional<Stored> find(String name) throws IOException {
         String target = normalized(name);
-        for (int hop = 0; hop < LINKS_MAX; hop++) {
+        for (int hop = 0; hop < LINK_HOPS_MAX; hop++) {
             target = links.getOrDefault(target, target);
         }
         return Optional.ofNullable(files.get(target));

@@ -30,7 +30,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
      * @param directory receives the layouts; must be on the same file system as {@code files}
      * @param only the name or label of the image to push; empty for all
      * @param tags the names to push under; empty to use the names in the archive
-     * @param addresses the addresses of the remote port, for {@link PushedName#onPort}; empty for a local push
+     * @param addresses the addresses of the remote port, for {@link PushedName#withoutRemoteAddress}; empty for a local push
      */
     static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
             throws IOException {
@@ -52,19 +52,19 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
                 VerifiedImage image = tag.getValue().reader().read();
                 digest = image.manifest().digest();
                 digests.put(tag.getValue().id(), digest);
-                image.writeLayout(layout(directory, digest));
+                image.writeLayout(layoutPath(directory, digest));
                 if (!image.absentPlatforms().isEmpty()) {
                     notes.add(tag.getKey() + " cannot be pulled for platforms that the archive lacks: "
                             + NameList.abbreviated(List.copyOf(image.absentPlatforms()), NAMES_MAX));
                 }
             }
             sources.add(new ImageCommands.Source(
-                    tag.getKey().repository(), tag.getKey().reference(), digest, layout(directory, digest)));
+                    tag.getKey().repository(), tag.getKey().reference(), digest, layoutPath(directory, digest)));
         }
         return new ImageArchive(sources, List.copyOf(notes));
     }
 
-    private static Path layout(Path directory, String digest) {
+    private static Path layoutPath(Path directory, String digest) {
         return directory.resolve(digest.substring(Sha256.PREFIX.length()));
     }
 
@@ -73,15 +73,15 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
                 .filter(image -> only.isEmpty()
                         || image.label().equals(only)
                         || image.id().equals(only)
-                        || image.names().stream().anyMatch(name -> isSame(name, only)))
+                        || image.names().stream().anyMatch(name -> isSameName(name, only)))
                 .toList();
         if (chosen.isEmpty()) {
-            throw new IOException("it has no image " + only + ", but " + described(listed));
+            throw new IOException("it has no image " + only + ", but " + nameList(listed));
         }
         return chosen;
     }
 
-    private static boolean isSame(String name, String other) {
+    private static boolean isSameName(String name, String other) {
         try {
             return PushedName.parse(name).equals(PushedName.parse(other));
         } catch (IllegalArgumentException e) {
@@ -94,13 +94,13 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         boolean isSingle = images.stream().map(ListedImage::id).distinct().count() == 1;
         if (!tags.isEmpty() && !isSingle) {
             throw new IOException(
-                    "--tag names one image, but it has " + described(images) + "; choose one with --image");
+                    "--tag names one image, but it has " + nameList(images) + "; choose one with --image");
         }
         Map<PushedName, ListedImage> imagesByTag = new LinkedHashMap<>();
         for (ListedImage image : images) {
             for (String name : tags.isEmpty() ? image.names() : tags) {
                 if (!imagesByTag
-                        .computeIfAbsent(tag(name).onPort(addresses), absent -> image)
+                        .computeIfAbsent(parseImageTag(name).withoutRemoteAddress(addresses), absent -> image)
                         .id()
                         .equals(image.id())) {
                     throw new IOException(
@@ -115,13 +115,13 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         List<ListedImage> unnamed =
                 images.stream().filter(image -> !ids.contains(image.id())).toList();
         if (!unnamed.isEmpty()) {
-            throw new IOException("it names no repository for " + described(unnamed) + "; add --tag NAME:TAG"
+            throw new IOException("it names no repository for " + nameList(unnamed) + "; add --tag NAME:TAG"
                     + (isSingle ? "" : " and --image"));
         }
         return imagesByTag;
     }
 
-    private static PushedName tag(String name) throws IOException {
+    private static PushedName parseImageTag(String name) throws IOException {
         try {
             return PushedName.parseTag(name);
         } catch (IllegalArgumentException e) {
@@ -129,7 +129,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         }
     }
 
-    private static String described(List<ListedImage> images) {
+    private static String nameList(List<ListedImage> images) {
         return NameList.abbreviated(
                 images.stream()
                         .map(image -> image.names().stream()

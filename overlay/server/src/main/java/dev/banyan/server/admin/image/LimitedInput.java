@@ -7,17 +7,17 @@ import java.io.InputStream;
 /** A stream that fails once more than an allowed number of bytes have been read. */
 final class LimitedInput extends BlockInputStream {
     private final InputStream in;
-    private final String failure;
+    private final String errorMessage;
     private long remainingBytes;
 
-    LimitedInput(InputStream in, long allowedBytes, String failure) {
+    LimitedInput(InputStream in, long allowedBytes, String errorMessage) {
         this.in = in;
         this.remainingBytes = allowedBytes;
-        this.failure = failure;
+        this.errorMessage = errorMessage;
     }
 
     /** Sets the number of bytes that may be read from now on. */
-    void allow(long bytes) {
+    void setRemaining(long bytes) {
         remainingBytes = bytes;
     }
 
@@ -26,7 +26,7 @@ final class LimitedInput extends BlockInputStream {
         int count = in.read(into, offset, length);
         remainingBytes -= Math.max(0, count);
         if (remainingBytes < 0) {
-            throw new IOException(failure);
+            throw new IOException(errorMessage);
         }
         return count;
     }

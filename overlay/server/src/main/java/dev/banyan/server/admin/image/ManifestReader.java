@@ -27,11 +27,11 @@ final class ManifestReader {
 
     private final Blobs blobs;
     private final boolean isArchive;
-    private final LongConsumer reserve;
+    private final LongConsumer reserveHeap;
     private int manifestCount;
 
-    private ManifestReader(Blobs blobs, boolean isArchive, LongConsumer reserve) {
-        this.reserve = reserve;
+    private ManifestReader(Blobs blobs, boolean isArchive, LongConsumer reserveHeap) {
+        this.reserveHeap = reserveHeap;
         this.blobs = blobs;
         this.isArchive = isArchive;
     }
@@ -41,8 +41,8 @@ final class ManifestReader {
     }
 
     /** Creates a reader for {@link UploadedImage#verify}. Unlike {@link #ofArchive}, it requires all entries of an index to exist. */
-    static ManifestReader ofRegistry(Blobs blobs, LongConsumer reserve) {
-        return new ManifestReader(blobs, false, reserve);
+    static ManifestReader ofRegistry(Blobs blobs, LongConsumer reserveHeap) {
+        return new ManifestReader(blobs, false, reserveHeap);
     }
 
     VerifiedImage read(ArchiveFiles.Stored manifest) throws IOException {
@@ -55,7 +55,7 @@ final class ManifestReader {
             throw new IOException(
                     "it has more than " + MANIFESTS_MAX + " manifests or " + DEPTH_MAX + " levels of them");
         }
-        reserve.accept(outerBytes + manifest.bytes());
+        reserveHeap.accept(outerBytes + manifest.bytes());
         JsonNode json = manifest.json();
         if (ManifestTypes.of(json).isEmpty()) {
             throw new IOException(manifest.digest() + " is not an OCI or Docker manifest of schema 2");
@@ -81,7 +81,7 @@ final class ManifestReader {
                 if (ManifestTypes.isOther(entry)) {
                     addBlob(entry, image);
                 } else {
-                    VerifiedImage part = read(blob(entry), depth + 1, outerBytes);
+                    VerifiedImage part = read(verifiedBlob(entry), depth + 1, outerBytes);
                     image.blobs().addAll(part.blobs());
                     image.absentPlatforms().addAll(part.absentPlatforms());
                 }
@@ -118,7 +118,7 @@ final class ManifestReader {
 
     private void addBlob(JsonNode descriptor, VerifiedImage image) throws IOException {
         try {
-            image.blobs().add(blob(descriptor));
+            image.blobs().add(verifiedBlob(descriptor));
         } catch (MissingBlobException e) {
             // Clients do not upload foreign or non-distributable layers.
             if (descriptor.path("urls").isEmpty()
@@ -128,7 +128,7 @@ final class ManifestReader {
         }
     }
 
-    ArchiveFiles.Stored blob(JsonNode descriptor) throws IOException {
+    ArchiveFiles.Stored verifiedBlob(JsonNode descriptor) throws IOException {
         String digest = descriptor.path("digest").asText();
         if (!RegistryPath.isDigest(digest)) {
             throw new IOException("a manifest has a digest that is not SHA-256");

@@ -1,8 +1,8 @@
 package dev.banyan.server.admin.image;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.text.UnreachableNote;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
@@ -66,15 +66,16 @@ public final class NodeImages implements ImageBackend {
             long unpackedBytesMax,
             List<String> addresses,
             ImageRequest request,
-            String limit,
-            Consumer<String> permit) {
+            String grantSelector,
+            Consumer<String> authorize) {
         Path directory = uploads.resolve(UUID.randomUUID().toString());
         try (archive;
-                Claim room = budget.claim(directory, "the upload")) {
-            ArchiveFiles files = ArchiveFiles.read(archive, Files.createDirectories(directory), unpackedBytesMax, room);
+                SpaceClaim diskClaim = budget.claim(directory, "the upload")) {
+            ArchiveFiles files =
+                    ArchiveFiles.read(archive, Files.createDirectories(directory), unpackedBytesMax, diskClaim);
             ImageArchive images = ImageArchive.of(files, directory, request.image(), request.tags(), addresses);
-            room.require(0);
-            return record(images, request, limit, permit);
+            diskClaim.resize(0);
+            return recordPush(images, request, grantSelector, authorize);
         } catch (IOException e) {
             // The message may quote the archive, so sanitize and truncate it.
             String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");
@@ -84,11 +85,12 @@ public final class NodeImages implements ImageBackend {
         }
     }
 
-    private PushReport record(ImageArchive archive, ImageRequest request, String limit, Consumer<String> permit) {
-        archive.sources().forEach(source -> permit.accept(source.repository()));
+    private PushReport recordPush(
+            ImageArchive archive, ImageRequest request, String grantSelector, Consumer<String> authorize) {
+        archive.sources().forEach(source -> authorize.accept(source.repository()));
         boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
         String selector = omitsSelector
-                ? commands.inheritedSelector(archive.sources(), limit).join()
+                ? commands.inheritedSelector(archive.sources(), grantSelector).join()
                 : request.selector();
         ImageCommands.Options options = new ImageCommands.Options(
                 selector,
@@ -101,19 +103,19 @@ public final class NodeImages implements ImageBackend {
                 () -> {});
         ImageCommands.Result result = commands.push(archive.sources(), options).join();
         List<String> notes = new ArrayList<>(archive.notes());
-        if (omitsSelector && !selector.equals(limit)) {
+        if (omitsSelector && !selector.equals(grantSelector)) {
             notes.add("using the selector of the last push: --where " + selector);
         }
         result.previous()
                 .forEach(previous -> result.added().stream()
-                        .filter(image -> image.overrides(previous))
+                        .filter(image -> image.isLaterPushOf(previous))
                         .forEach(image ->
-                                comparison(previous, image, result.repeated()).ifPresent(notes::add)));
+                                changeNote(previous, image, result.repeated()).ifPresent(notes::add)));
         return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
     }
 
     /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
-    private static Optional<String> comparison(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
+    private static Optional<String> changeNote(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
         String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
             return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
@@ -174,12 +176,16 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit) {
+    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector) {
         try {
             PushedName name = PushedName.parse(image);
             ImageCatalog before = commands.catalog();
             return commands.remove(
-                            name.repository(), allTags ? "" : name.reference(), limit, /* isExact= */ false, () -> {})
+                            name.repository(),
+                            allTags ? "" : name.reference(),
+                            grantSelector,
+                            /* isExact= */ false,
+                            () -> {})
                     .thenApply(removed -> lines(removed, before));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
@@ -193,7 +199,7 @@ public final class NodeImages implements ImageBackend {
     private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
         return images.stream()
                 .map(image -> new ImageLine(
-                        AuxiliaryImages.ownerOf(image.repository()),
+                        AuxiliaryImages.mainRepositoryOf(image.repository()),
                         AuxiliaryImages.isGenerated(image.tag()) ? "" : image.tag(),
                         image.digest(),
                         image.content().streamBytes(),

@@ -60,8 +60,8 @@ final class OciLayout {
                 ArchiveFiles.Stored generatedIndex = files.store(new ByteArrayInputStream(indexOf(group)));
                 images.add(listed(generatedIndex.digest(), group.get(0), () -> manifests.read(generatedIndex)));
             } else {
-                group.forEach(entry -> images.add(
-                        listed(entry.path("digest").asText(), entry, () -> manifests.read(manifests.blob(entry)))));
+                group.forEach(entry -> images.add(listed(
+                        entry.path("digest").asText(), entry, () -> manifests.read(manifests.verifiedBlob(entry)))));
             }
         }
         return images;

@@ -31,14 +31,14 @@ public final class PushProgress {
     /** Applies {@link #STALL_TIMEOUT}: a stalled member has failed if it ever responded; otherwise it is offline, and catches up later. */
     private PushReport.Member withTimeouts(long nowNanos, PushReport.Member member) {
         String name = member.name();
-        boolean isAbsent = is(member, "SILENT", "OFFLINE");
+        boolean isAbsent = hasState(member, "SILENT", "OFFLINE");
         PushReport.Member last = members.getOrDefault(name, member);
         if (!isAbsent) {
             responded.add(name);
-        } else if (is(last, "READY", "FAILED", "REFUSED", "OFFLINE")) {
+        } else if (hasState(last, "READY", "FAILED", "REFUSED", "OFFLINE")) {
             return last;
         }
-        if (!isAbsent && !is(member, "BEHIND")) {
+        if (!isAbsent && !hasState(member, "BEHIND")) {
             stalledSinceNanos.remove(name);
             return member;
         }
@@ -53,12 +53,14 @@ public final class PushProgress {
                 : new PushReport.Member(name, "OFFLINE", "");
     }
 
-    private static boolean is(PushReport.Member member, String... states) {
+    private static boolean hasState(PushReport.Member member, String... states) {
         return List.of(states).contains(member.state());
     }
 
     private long count(String... states) {
-        return members.values().stream().filter(member -> is(member, states)).count();
+        return members.values().stream()
+                .filter(member -> hasState(member, states))
+                .count();
     }
 
     public List<PushReport.Member> members() {
@@ -69,7 +71,8 @@ public final class PushProgress {
     public boolean isOnlyOn(String name) {
         return count("READY") == 1
                 && members.values().stream()
-                        .anyMatch(member -> is(member, "READY") && member.name().equalsIgnoreCase(name));
+                        .anyMatch(member ->
+                                hasState(member, "READY") && member.name().equalsIgnoreCase(name));
     }
 
     public boolean hasEnded() {

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.image;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
@@ -31,15 +31,15 @@ public final class UploadedImage {
      * Verifies a manifest or index.
      *
      * @param blobs maps a digest to a verified file, if the client may refer to that blob
-     * @param reserve receives the bytes of JSON that are about to be in memory at once, and throws to refuse them
+     * @param reserveHeap receives the bytes of JSON that are about to be in memory at once, and throws to refuse them
      * @throws MissingBlobException if the manifest refers to content that is not found
      * @throws IOException if the manifest is invalid
      */
-    public static UploadedImage verify(Path manifest, Function<String, Optional<Path>> blobs, LongConsumer reserve)
+    public static UploadedImage verify(Path manifest, Function<String, Optional<Path>> blobs, LongConsumer reserveHeap)
             throws IOException {
-        reserve.accept(Files.size(manifest));
-        ArchiveFiles.Stored stored =
-                new ArchiveFiles.Stored(Sha256.of(Files.readAllBytes(manifest)), Files.size(manifest), manifest);
+        reserveHeap.accept(Files.size(manifest));
+        ArchiveFiles.Stored stored = new ArchiveFiles.Stored(
+                Sha256.prefixedHex(Files.readAllBytes(manifest)), Files.size(manifest), manifest);
         Map<String, Optional<ArchiveFiles.Stored>> found = new HashMap<>();
         // Each digest is looked up once, because a lookup may read the whole blob.
         ManifestReader reader = ManifestReader.ofRegistry(
@@ -48,7 +48,7 @@ public final class UploadedImage {
                         absent -> blobs.apply(digest)
                                 .map(file -> new ArchiveFiles.Stored(
                                         digest, file.toFile().length(), file))),
-                reserve);
+                reserveHeap);
         try {
             UploadedImage image = new UploadedImage(reader.read(stored), stored.json());
             if (!image.subject().stream().allMatch(RegistryPath::isDigest)) {
@@ -83,13 +83,13 @@ public final class UploadedImage {
     /**
      * The platform that its configuration states, such as {@code linux-arm-v7}; {@code other} for an index or an artifact.
      *
-     * @param reserve as in {@link #verify}
+     * @param reserveHeap as in {@link #verify}
      */
-    public String platform(LongConsumer reserve) {
+    public String platform(LongConsumer reserveHeap) {
         String config = manifest.at("/config/digest").asText();
         for (ArchiveFiles.Stored blob : image.blobs()) {
             if (blob.digest().equals(config) && blob.bytes() <= ManifestTypes.BYTES_MAX) {
-                reserve.accept(blob.bytes());
+                reserveHeap.accept(blob.bytes());
                 try {
                     return ManifestReader.platformOf(blob.json())
                             .orElse("other")
@@ -106,15 +106,15 @@ public final class UploadedImage {
     /**
      * Writes an OCI layout with only this image into a new directory.
      *
-     * @param room is charged for the blobs on other file systems, which cannot be linked
+     * @param diskClaim is charged for the blobs on other file systems, which cannot be linked
      */
-    public void writeLayout(Path directory, Claim room) throws IOException {
+    public void writeLayout(Path directory, SpaceClaim diskClaim) throws IOException {
         FileStore target = Files.getFileStore(Files.createDirectories(directory));
         long copiedBytes = 0;
         for (ArchiveFiles.Stored blob : image.blobs()) {
             copiedBytes += Files.getFileStore(blob.path()).equals(target) ? 0 : blob.bytes();
         }
-        room.require(copiedBytes);
+        diskClaim.resize(copiedBytes);
         image.writeLayout(directory);
     }
 }

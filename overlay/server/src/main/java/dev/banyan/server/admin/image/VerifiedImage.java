@@ -3,7 +3,7 @@ package dev.banyan.server.admin.image;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blobs, Set<String> absentPlatforms) {
     /** With fixed file times and modes, an image's layout has the same version ID on every node, so a further tag needs no transfer. */
-    private static final FileTime TIME = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
+    private static final FileTime FIXED_FILE_TIME = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
 
     /** Writes an OCI layout with only this image and no name into a new directory. */
     void writeLayout(Path directory) throws IOException {
@@ -43,14 +43,14 @@ record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blob
             for (Path path : paths.toList()) {
                 Permissions.set(
                         path, Files.isDirectory(path) ? Permissions.PRIVATE_DIRECTORY : Permissions.PRIVATE_FILE);
-                Files.setLastModifiedTime(path, TIME);
+                Files.setLastModifiedTime(path, FIXED_FILE_TIME);
             }
         }
     }
 
     private static void linkOrCopy(Path from, Path to) throws IOException {
         try {
-            Links.createHard(to, from);
+            FileLinks.createHard(to, from);
         } catch (IOException | UnsupportedOperationException e) {
             Files.copy(from, to);
         }

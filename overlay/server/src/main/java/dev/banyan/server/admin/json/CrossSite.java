@@ -25,7 +25,7 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
     }
 
     /** Returns {@link #UNMEASURED} if the members are in several sites, and otherwise null. */
-    public static @Nullable CrossSite ifSeveral(Map<String, String> sites) {
+    public static @Nullable CrossSite unmeasuredOrNull(Map<String, String> sites) {
         return sites.values().stream().distinct().limit(2).count() > 1 ? UNMEASURED : null;
     }
 

@@ -120,7 +120,7 @@ public record DeploymentReport(
     }
 
     /** The members in a state. */
-    public List<Member> in(DeploymentStatus.MemberState state) {
+    public List<Member> membersIn(DeploymentStatus.MemberState state) {
         return members.stream().filter(member -> member.state() == state).toList();
     }
 }

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.json;
 /** The header names of {@code POST /v1/fetch}. Those not marked "Request" are response headers. */
 public final class FetchHeaders {
     /** Request: a random ID. A repeated request with the same ID and body joins the first one if that is still waiting for data. */
-    public static final String REQUEST = "Banyan-Request";
+    public static final String REQUEST_ID = "Banyan-Request";
 
     /** Request: the URL-encoded absolute path of the file that the client writes, which has a name of the form {@code .banyan-HEX.part}. */
     public static final String OUTPUT = "Banyan-Output";
@@ -29,13 +29,13 @@ public final class FetchHeaders {
     /** Why the download bypasses the cache and the group; absent if it does not. */
     public static final String BYPASS = "Banyan-Bypass";
 
-    /** On failure: the origin's HTTP status code, or one of the values {@link #TIMEOUT}, {@link #CHANGED} and {@link #NO_RESPONSE}. */
-    public static final String ORIGIN = "Banyan-Origin";
+    /** On failure: the origin's HTTP status code, or one of the values {@link #TIMEOUT}, {@link #CONTENT_CHANGED} and {@link #NO_RESPONSE}. */
+    public static final String ORIGIN_STATUS = "Banyan-Origin";
     /** On failure: the host behind a redirect that demands credentials. */
     public static final String LOGIN_HOST = "Banyan-Login-Host";
 
     public static final String TIMEOUT = "timeout";
-    public static final String CHANGED = "changed";
+    public static final String CONTENT_CHANGED = "changed";
     public static final String NO_RESPONSE = "none";
 
     private FetchHeaders() {}

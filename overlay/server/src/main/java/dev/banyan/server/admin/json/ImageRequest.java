@@ -25,7 +25,7 @@ public record ImageRequest(
     public static final int KEEP_ALL = -1;
 
     /** Returns a copy with the given selector. Here an empty selector means all members, and nothing is inherited. */
-    public ImageRequest targeting(String members) {
-        return new ImageRequest(tags, image, members, members.isEmpty(), keep, pin, maxFailures);
+    public ImageRequest withSelector(String newSelector) {
+        return new ImageRequest(tags, image, newSelector, newSelector.isEmpty(), keep, pin, maxFailures);
     }
 }

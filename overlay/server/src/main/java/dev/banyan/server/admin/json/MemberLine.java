@@ -39,7 +39,7 @@ public record MemberLine(
         @Nullable String site,
         @Nullable String version,
         @Nullable Reachability reachability) {
-    private static final double MILLI_NANOS = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     public MemberLine {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -60,7 +60,7 @@ public record MemberLine(
                 member.address(),
                 seconds,
                 member.labels(),
-                roundTrip == null ? null : roundTrip.time().toNanos() / MILLI_NANOS,
+                roundTrip == null ? null : roundTrip.time().toNanos() / NANOS_PER_MILLI,
                 roundTrip != null && roundTrip.estimated(),
                 labelsKnown,
                 role == null ? null : role.text(),
@@ -106,6 +106,6 @@ public record MemberLine(
                         role,
                         site,
                         version,
-                        reachability.through(relay));
+                        reachability.withRelay(relay));
     }
 }

@@ -11,7 +11,7 @@ final class Payloads {
     private Payloads() {}
 
     /** Decodes the bytes as UTF-8; returns null if they are not valid UTF-8. */
-    static @Nullable String text(byte[] value) {
+    static @Nullable String utf8OrNull(byte[] value) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -24,7 +24,7 @@ final class Payloads {
 
     /** Decodes the bytes as UTF-8, or encodes them in base64 if they are not valid UTF-8. */
     static String textOrBase64(byte[] value) {
-        String text = text(value);
+        String text = utf8OrNull(value);
         return text == null ? Base64.getEncoder().encodeToString(value) : text;
     }
 }

@@ -25,7 +25,7 @@ public record Reachability(
         return !kind.equals(DIRECT);
     }
 
-    public Reachability through(@Nullable String member) {
+    public Reachability withRelay(@Nullable String member) {
         return new Reachability(kind, publicAddress, metered, member);
     }
 }

@@ -52,7 +52,7 @@ public record SendReport(
         notes = List.copyOf(notes);
     }
 
-    public SendReport with(CrossSite measured) {
+    public SendReport withCrossSite(CrossSite measured) {
         return new SendReport(
                 id,
                 fileName,
@@ -93,12 +93,12 @@ public record SendReport(
     public record Shortfall(String member, long bytes) {}
 
     /** Returns the number of recipients that have the file and run a hook. */
-    public int withHook() {
+    public int hookCount() {
         return hooks == null ? 0 : hooks.running() + hooks.worked() + hooks.failed();
     }
 
     /** Returns the number of recipients that have the file and whose hook, if any, succeeded. */
-    public int succeeded() {
+    public int succeededCount() {
         return hooks == null ? verified : verified - hooks.running() - hooks.failed();
     }
 

@@ -118,7 +118,7 @@ public record TopicLine(
         }
         String who = delivery.publisher().toString();
         if (delivery instanceof Delivery.Message<byte[]> message) {
-            String text = Payloads.text(message.value());
+            String text = Payloads.utf8OrNull(message.value());
             return new TopicLine(
                     MESSAGE,
                     who,
@@ -126,7 +126,7 @@ public record TopicLine(
                     message.publishedAt().toString(),
                     text,
                     text == null ? Base64.getEncoder().encodeToString(message.value()) : null,
-                    message.headers().isEmpty() ? null : texts(message.headers()),
+                    message.headers().isEmpty() ? null : headersAsText(message.headers()),
                     null,
                     null,
                     null,
@@ -144,7 +144,7 @@ public record TopicLine(
         return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null, null);
     }
 
-    private static Map<String, String> texts(Headers headers) {
+    private static Map<String, String> headersAsText(Headers headers) {
         Map<String, String> texts = new LinkedHashMap<>();
         headers.names().forEach(name -> texts.put(name, headers.text(name).orElse("")));
         return texts;

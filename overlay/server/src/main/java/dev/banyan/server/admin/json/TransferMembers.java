@@ -22,7 +22,7 @@ public record TransferMembers(
     }
 
     /** Returns a copy with the results of the separate requests for traffic and the bottleneck. */
-    public TransferMembers with(@Nullable CrossSite traffic, BottleneckReport.@Nullable Finding finding) {
+    public TransferMembers withDiagnostics(@Nullable CrossSite traffic, BottleneckReport.@Nullable Finding finding) {
         return new TransferMembers(transfer, members, traffic, finding);
     }
 

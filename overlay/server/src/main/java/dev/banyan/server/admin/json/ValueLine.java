@@ -26,7 +26,7 @@ public record ValueLine(
         @Nullable Boolean alive,
         @Nullable String error) {
     public static ValueLine of(MemberValue<byte[]> held) {
-        String text = Payloads.text(held.value());
+        String text = Payloads.utf8OrNull(held.value());
         return new ValueLine(
                 held.member(),
                 text,
@@ -47,12 +47,12 @@ public record ValueLine(
         return new ValueLine(null, null, null, null, null, null, message);
     }
 
-    public boolean wasWritten() {
+    public boolean hasValue() {
         return version != null;
     }
 
     /** Returns the value as text or base64; empty if there is none. */
-    public String shown() {
+    public String displayText() {
         if (value != null) {
             return value;
         }

@@ -19,30 +19,30 @@ record BlobRequests(StagingArea staging) {
             Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
 
     void pull(RegistryCall call) throws IOException {
-        VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknown(call));
+        VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknownBlob(call));
         new PushedPull(call.exchange(), call.path(RegistryPath.BLOBS), List.of()).serveBlob(blob.file(), blob.repair());
     }
 
     void delete(RegistryCall call) throws IOException {
         if (call.content().storedBlob(call.reference()).isPresent()) {
-            throw call.undeletable(
+            throw call.deleteNotAllowed(
                     "GET, HEAD", "the blob is part of an image, and is deleted with it; delete the manifest instead");
         }
         call.content()
                 .blob(call.reference())
                 .ifPresent(any -> call.requirePreconditions(Optional.of(call.reference())));
         if (!staging.remove(call.content().owner(), call.reference())) {
-            throw unknown(call);
+            throw unknownBlob(call);
         }
         call.exchange().respond(Status.ACCEPTED, 0);
     }
 
-    private static RegistryException unknown(RegistryCall call) {
+    private static RegistryException unknownBlob(RegistryCall call) {
         return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
     }
 
     /** Starts an upload, receives a whole blob, or mounts (reuses) one from any of the caller's repositories, ignoring {@code from}. */
-    void start(RegistryCall call) throws IOException {
+    void startUpload(RegistryCall call) throws IOException {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");
         if (!algorithm.equals("sha256")) {
@@ -51,12 +51,12 @@ record BlobRequests(StagingArea staging) {
         Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
                 .filter(digest -> !digest.isEmpty())
                 .map(RegistryCall::requireDigest);
-        if (mounted.isPresent() && mount(call.content(), mounted.get())) {
-            call.created(RegistryPath.BLOBS, mounted.get());
+        if (mounted.isPresent() && tryMount(call.content(), mounted.get())) {
+            call.respondCreated(RegistryPath.BLOBS, mounted.get());
             return;
         }
         Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);
-        BlobUpload upload = staging.start(call.content().owner());
+        BlobUpload upload = staging.startUpload(call.content().owner());
         if (digest.isEmpty()) {
             respond(call, upload, Status.ACCEPTED);
             return;
@@ -68,47 +68,47 @@ record BlobRequests(StagingArea staging) {
             // The client was never told the upload's ID, so it cannot resume the upload.
             staging.cancel(upload);
         }
-        call.created(RegistryPath.BLOBS, digest.get());
+        call.respondCreated(RegistryPath.BLOBS, digest.get());
     }
 
-    private boolean mount(VisibleContent content, String digest) throws IOException {
+    private boolean tryMount(VisibleContent content, String digest) throws IOException {
         return content.blob(digest).isPresent()
                 || content.intactBlob(digest)
                         .filter(file -> staging.mount(content.owner(), digest, file))
                         .isPresent();
     }
 
-    void status(RegistryCall call) throws IOException {
-        respond(call, upload(call), Status.NO_CONTENT);
+    void uploadStatus(RegistryCall call) throws IOException {
+        respond(call, findUpload(call), Status.NO_CONTENT);
     }
 
-    void append(RegistryCall call) throws IOException {
-        BlobUpload upload = upload(call);
-        write(call, upload);
+    void appendChunk(RegistryCall call) throws IOException {
+        BlobUpload upload = findUpload(call);
+        writeChunk(call, upload);
         respond(call, upload, Status.ACCEPTED);
     }
 
-    void complete(RegistryCall call) throws IOException {
-        BlobUpload upload = upload(call);
+    void completeUpload(RegistryCall call) throws IOException {
+        BlobUpload upload = findUpload(call);
         String digest = RegistryCall.requireDigest(
                 RegistryQuery.value(call.exchange(), "digest").orElse(""));
-        write(call, upload);
+        writeChunk(call, upload);
         staging.complete(upload, digest);
-        call.created(RegistryPath.BLOBS, digest);
+        call.respondCreated(RegistryPath.BLOBS, digest);
     }
 
-    void cancel(RegistryCall call) throws IOException {
-        staging.cancel(upload(call));
+    void cancelUpload(RegistryCall call) throws IOException {
+        staging.cancel(findUpload(call));
         call.exchange().respond(Status.NO_CONTENT, 0);
     }
 
-    private BlobUpload upload(RegistryCall call) {
-        return staging.upload(call.content().owner(), call.reference());
+    private BlobUpload findUpload(RegistryCall call) {
+        return staging.requireUpload(call.content().owner(), call.reference());
     }
 
-    private void write(RegistryCall call, BlobUpload upload) throws IOException {
+    private void writeChunk(RegistryCall call, BlobUpload upload) throws IOException {
         try {
-            staging.append(upload, offset(call), call.body());
+            staging.append(upload, chunkOffset(call), call.body());
         } catch (RegistryException e) {
             if (e.status() == Status.RANGE_NOT_SATISFIABLE) {
                 setUploadHeaders(call, upload);
@@ -117,7 +117,7 @@ record BlobRequests(StagingArea staging) {
         }
     }
 
-    private static OptionalLong offset(RegistryCall call) {
+    private static OptionalLong chunkOffset(RegistryCall call) {
         String header =
                 call.exchange().header("Content-Range").map(String::strip).orElse(null);
         OptionalLong length = call.body().length();

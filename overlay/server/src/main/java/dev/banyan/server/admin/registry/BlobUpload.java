@@ -1,8 +1,8 @@
 package dev.banyan.server.admin.registry;
 
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.admin.upload.UploadLimits;
 import java.io.IOException;
@@ -22,7 +22,7 @@ final class BlobUpload {
     private final LongSupplier nanoClock;
     private final MessageDigest digest = Sha256.create();
     private volatile long bytes;
-    private volatile long activeNanos;
+    private volatile long lastActiveNanos;
     private volatile boolean hasEnded;
 
     /** Guarded by this object. */
@@ -33,7 +33,7 @@ final class BlobUpload {
         this.owner = owner;
         this.file = file;
         this.nanoClock = nanoClock;
-        this.activeNanos = nanoClock.getAsLong();
+        this.lastActiveNanos = nanoClock.getAsLong();
     }
 
     String id() {
@@ -53,7 +53,7 @@ final class BlobUpload {
     }
 
     long idleNanos() {
-        return nanoClock.getAsLong() - activeNanos;
+        return nanoClock.getAsLong() - lastActiveNanos;
     }
 
     boolean isExpired() {
@@ -68,16 +68,16 @@ final class BlobUpload {
      */
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
         startWriting(offset);
-        try (Claim room = budget.claim(file, "the upload");
+        try (SpaceClaim room = budget.claim(file, "the upload");
                 OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
             requireWithin(limits, body.length().orElse(0));
-            room.require(body.length().orElse(0));
+            room.resize(body.length().orElse(0));
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
                 requireOpen();
                 requireWithin(limits, part.get().length);
-                room.write(part.get().length);
+                room.beforeWrite(part.get().length);
                 out.write(part.get());
-                written(part.get());
+                recordWrite(part.get());
             }
         } finally {
             stopWriting();
@@ -91,13 +91,13 @@ final class BlobUpload {
                     "the chunk starts at " + offset.orElseThrow() + ", but the upload continues at " + bytes);
         }
         isWriting = true;
-        activeNanos = nanoClock.getAsLong();
+        lastActiveNanos = nanoClock.getAsLong();
     }
 
-    private synchronized void written(byte[] part) {
+    private synchronized void recordWrite(byte[] part) {
         digest.update(part);
         bytes += part.length;
-        activeNanos = nanoClock.getAsLong();
+        lastActiveNanos = nanoClock.getAsLong();
     }
 
     private synchronized void stopWriting() {
@@ -121,11 +121,11 @@ final class BlobUpload {
 
     private void requireOpen() {
         if (hasEnded) {
-            throw unknown();
+            throw unknownUpload();
         }
     }
 
-    static RegistryException unknown() {
+    static RegistryException unknownUpload() {
         return Code.BLOB_UPLOAD_UNKNOWN.because("the upload is unknown or has ended; start it again");
     }
 
@@ -137,7 +137,7 @@ final class BlobUpload {
     }
 
     /** Refuses all further writes, also those of a request in progress. */
-    void end() {
+    void abort() {
         hasEnded = true;
     }
 }

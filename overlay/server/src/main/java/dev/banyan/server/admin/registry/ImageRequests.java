@@ -29,7 +29,7 @@ record ImageRequests(ImageCommands commands) {
                     + named.get(0).push().author() + ", which has pushed it");
         }
         if (!serve(call, RegistryPath.MANIFESTS, held)) {
-            throw unknown(call);
+            throw unknownManifest(call);
         }
     }
 
@@ -45,13 +45,13 @@ record ImageRequests(ImageCommands commands) {
                 && !call.content().reachesAllMembers(image);
     }
 
-    void tags(RegistryCall call) throws IOException {
+    void listTags(RegistryCall call) throws IOException {
         if (!serve(call, RegistryPath.TAGS, call.content().images())) {
             throw Code.NAME_UNKNOWN.because("nothing has been pushed to " + call.name());
         }
     }
 
-    void referrers(RegistryCall call) throws IOException {
+    void listReferrers(RegistryCall call) throws IOException {
         serve(call, RegistryPath.REFERRERS, call.content().images());
     }
 
@@ -62,26 +62,26 @@ record ImageRequests(ImageCommands commands) {
 
     void delete(RegistryCall call) throws IOException, InterruptedException {
         VisibleContent content = call.content();
-        commands.indexOf(call.reference(), content.images()).ifPresent(index -> {
-            throw call.undeletable(
+        commands.findImageContaining(call.reference(), content.images()).ifPresent(index -> {
+            throw call.deleteNotAllowed(
                     "GET, HEAD, PUT", "it is part of " + index.digest() + "; delete that manifest first");
         });
         List<PushedImage> named = content.images().stream()
                 .filter(image -> call.reference().equals(call.isByDigest() ? image.digest() : image.tag()))
                 .toList();
         if (named.isEmpty()) {
-            throw unknown(call);
+            throw unknownManifest(call);
         }
-        if (!named.stream().allMatch(image -> content.caller().covers(image.selector()))) {
+        if (!named.stream().allMatch(image -> content.caller().coversSelector(image.selector()))) {
             throw Code.DENIED.because("the image was also pushed to members outside the grant, which is limited to "
                     + content.selector());
         }
-        Delivery.await(commands.remove(
-                content.repository(), call.reference(), content.selector(), true, call::requireExpectedManifest));
+        DeliveryWaiter.await(commands.remove(
+                content.repository(), call.reference(), content.selector(), true, call::requireManifestMatch));
         call.exchange().respond(Status.ACCEPTED, 0);
     }
 
-    private static RegistryException unknown(RegistryCall call) {
+    private static RegistryException unknownManifest(RegistryCall call) {
         return Code.MANIFEST_UNKNOWN.because(call.name() + " has no manifest " + call.reference());
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.registry;
 
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
 
 /** Turns an uploaded manifest into a pushed image, and responds when the target members can serve it. Blocking; thread-safe. */
 record ManifestPush(
-        ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget, GrantShares memory) {
+        ImageCommands commands, StagingArea staging, DeliveryWaiter delivery, DiskBudget budget, GrantShares memory) {
     /** The bytes of JSON that the pushes under one access grant may hold in parsed form, which takes many times as much heap. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
@@ -50,13 +50,13 @@ record ManifestPush(
         AtomicLong reserved = new AtomicLong();
         LongConsumer reserve = bytes -> reserve(call, reserved, bytes);
         ImageCommands.Result result;
-        try (Claim room = budget.claim(directory, "the image")) {
+        try (SpaceClaim room = budget.claim(directory, "the image")) {
             UploadedImage image = verify(call, receive(call.body(), directory.resolve("manifest"), room), reserve);
             Path layout = directory.resolve("layout");
             image.writeLayout(layout, room);
-            room.require(0);
-            result = Delivery.await(commands.push(sources(call, image, layout, reserve), options(call)));
-            staging.release(call.content().owner(), image.digests());
+            room.resize(0);
+            result = DeliveryWaiter.await(commands.push(sources(call, image, layout, reserve), options(call)));
+            staging.releaseBlobs(call.content().owner(), image.digests());
             image.subject()
                     .ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         } finally {
@@ -65,13 +65,13 @@ record ManifestPush(
         }
         if (!result.expired().isEmpty()) {
             List<String> names =
-                    result.expired().stream().map(ManifestPush::name).toList();
+                    result.expired().stream().map(ManifestPush::displayName).toList();
             call.exchange()
                     .responseHeaders()
                     .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
         }
-        delivery.confirm(result.added());
-        call.created(RegistryPath.MANIFESTS, result.added().get(0).digest());
+        delivery.awaitPullable(result.added());
+        call.respondCreated(RegistryPath.MANIFESTS, result.added().get(0).digest());
     }
 
     /** Raises the share of {@link #memory} that a request has reserved to at least {@code bytes}. */
@@ -92,22 +92,22 @@ record ManifestPush(
         ImageRetention grantRetention = content.caller().grant().permissions().retention();
         Retention retention = grantRetention == null ? Retention.RECORDED : grantRetention.rules();
         return new ImageCommands.Options(
-                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireExpectedManifest);
+                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireManifestMatch);
     }
 
-    private static String name(PushedImage image) {
+    private static String displayName(PushedImage image) {
         String tag = AuxiliaryImages.isGenerated(image.tag()) ? "" : ":" + image.tag();
-        return AuxiliaryImages.ownerOf(image.repository()) + tag + "@" + image.digest();
+        return AuxiliaryImages.mainRepositoryOf(image.repository()) + tag + "@" + image.digest();
     }
 
-    private static Path receive(RequestBody body, Path file, Claim room) throws IOException {
+    private static Path receive(RequestBody body, Path file, SpaceClaim room) throws IOException {
         requireWithinLimit(body.length().orElse(0));
         long bytes = 0;
         try (OutputStream out = Files.newOutputStream(file)) {
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
                 bytes += part.get().length;
                 requireWithinLimit(bytes);
-                room.write(part.get().length);
+                room.beforeWrite(part.get().length);
                 out.write(part.get());
             }
         }

@@ -73,7 +73,7 @@ final class PekkoBody implements RequestBody {
         }
     }
 
-    void discard() throws IOException {
+    void drainIfSmall() throws IOException {
         try {
             long bytes = length().orElse(0) > DISCARDED_BYTES_MAX ? Long.MAX_VALUE : 0;
             while (bytes <= DISCARDED_BYTES_MAX && !isComplete && !hasFailed) {

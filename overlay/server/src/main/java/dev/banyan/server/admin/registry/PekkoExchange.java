@@ -46,7 +46,7 @@ final class PekkoExchange implements Exchange {
     private final PekkoBody body;
     private final HttpHeaders headers = new DefaultHttpHeaders();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-    private @Nullable SourceQueueWithComplete<ByteString> parts;
+    private @Nullable SourceQueueWithComplete<ByteString> responseQueue;
     private long remainingBytes;
 
     /** Whether Pekko has begun to send the response body. Until then a disconnection goes unnoticed, so writes time out. */
@@ -108,7 +108,7 @@ final class PekkoExchange implements Exchange {
             Pair<SourceQueueWithComplete<ByteString>, Source<ByteString, NotUsed>> stream = Source.<ByteString>queue(
                             QUEUED_PARTS_MAX, OverflowStrategy.backpressure())
                     .preMaterialize(materializer);
-            parts = stream.first();
+            responseQueue = stream.first();
             remainingBytes = bodyBytes;
             commit(
                     status,
@@ -132,7 +132,7 @@ final class PekkoExchange implements Exchange {
     }
 
     private void commit(int status, ResponseEntity entity) throws IOException {
-        body.discard();
+        body.drainIfSmall();
         HttpResponse result = HttpResponse.create().withStatus(status).withEntity(entity);
         for (Map.Entry<String, String> header : headers) {
             if (!header.getKey().equalsIgnoreCase(CONTENT_TYPE)) {
@@ -144,12 +144,12 @@ final class PekkoExchange implements Exchange {
 
     @Override
     public void write(byte[] bytes, int length) throws IOException {
-        if (parts == null) {
+        if (responseQueue == null) {
             return;
         }
         try {
-            QueueOfferResult result =
-                    await(parts.offer(ByteString.fromArray(bytes, 0, length)).toCompletableFuture());
+            QueueOfferResult result = await(
+                    responseQueue.offer(ByteString.fromArray(bytes, 0, length)).toCompletableFuture());
             if (!result.isEnqueued()) {
                 throw new IOException("the client has disconnected");
             }
@@ -181,10 +181,10 @@ final class PekkoExchange implements Exchange {
             // After a response, Pekko itself ends the body when it closes the connection.
             body.close();
         }
-        if (parts != null && remainingBytes == 0) {
-            parts.complete();
-        } else if (parts != null) {
-            parts.fail(incomplete);
+        if (responseQueue != null && remainingBytes == 0) {
+            responseQueue.complete();
+        } else if (responseQueue != null) {
+            responseQueue.fail(incomplete);
         }
     }
 }

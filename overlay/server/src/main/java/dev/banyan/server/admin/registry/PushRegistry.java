@@ -70,26 +70,26 @@ public final class PushRegistry implements AutoCloseable {
         this.push = new ManifestPush(
                 commands,
                 staging,
-                new Delivery(commands),
+                new DeliveryWaiter(commands),
                 budget,
                 new GrantShares(ManifestPush.GRANT_JSON_BYTES_MAX, ManifestPush.JSON_BYTES_MAX));
-        threads.repeat(EXPIRY_INTERVAL, staging::expire);
+        threads.repeat(EXPIRY_INTERVAL, staging::deleteExpired);
     }
 
     private Handler handler(Operation operation) {
         return switch (operation) {
-            case START_UPLOAD -> blobs::start;
-            case UPLOAD_STATUS -> blobs::status;
-            case APPEND_TO_UPLOAD -> blobs::append;
-            case COMPLETE_UPLOAD -> blobs::complete;
-            case CANCEL_UPLOAD -> blobs::cancel;
+            case START_UPLOAD -> blobs::startUpload;
+            case UPLOAD_STATUS -> blobs::uploadStatus;
+            case APPEND_TO_UPLOAD -> blobs::appendChunk;
+            case COMPLETE_UPLOAD -> blobs::completeUpload;
+            case CANCEL_UPLOAD -> blobs::cancelUpload;
             case PULL_BLOB -> blobs::pull;
             case DELETE_BLOB -> blobs::delete;
             case PULL_MANIFEST -> images::pull;
             case PUSH_MANIFEST -> push::handle;
             case DELETE_MANIFEST -> images::delete;
-            case LIST_TAGS -> images::tags;
-            case LIST_REFERRERS -> images::referrers;
+            case LIST_TAGS -> images::listTags;
+            case LIST_REFERRERS -> images::listReferrers;
         };
     }
 

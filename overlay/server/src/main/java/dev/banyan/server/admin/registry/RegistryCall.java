@@ -43,17 +43,17 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         }
     }
 
-    void requireExpectedManifest() {
+    void requireManifestMatch() {
         requirePreconditions(content.resolve(reference));
     }
 
     /** Sets the Allow header, and returns the exception that refuses to delete a part of an image. */
-    RegistryException undeletable(String allowedMethods, String message) {
+    RegistryException deleteNotAllowed(String allowedMethods, String message) {
         exchange.responseHeaders().set("Allow", allowedMethods);
         return Code.UNSUPPORTED.because(message);
     }
 
-    void created(String kind, String digest) throws IOException {
+    void respondCreated(String kind, String digest) throws IOException {
         exchange.responseHeaders()
                 .set("Location", new RegistryPath(name, kind, digest).toString())
                 .set("Docker-Content-Digest", digest);

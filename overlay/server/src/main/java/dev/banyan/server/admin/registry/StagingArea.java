@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.registry;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
@@ -74,8 +74,8 @@ final class StagingArea {
         return directory.resolve(UUID.randomUUID().toString());
     }
 
-    synchronized BlobUpload start(Owner owner) throws IOException {
-        requireRoom(owner);
+    synchronized BlobUpload startUpload(Owner owner) throws IOException {
+        requireRoomForBlob(owner);
         List<BlobUpload> own = uploads.values().stream()
                 .filter(upload -> haveSameGrant(owner, upload.owner()))
                 .toList();
@@ -90,7 +90,7 @@ final class StagingArea {
         return upload;
     }
 
-    private void requireRoom(Owner owner) {
+    private void requireRoomForBlob(Owner owner) {
         if (blobs.size() >= BLOBS_MAX
                 && blobs.keySet().stream()
                                 .filter(key -> haveSameGrant(owner, key.owner()))
@@ -110,10 +110,10 @@ final class StagingArea {
     }
 
     /** Returns an upload. Throws the same exception whether the upload does not exist or belongs to another owner. */
-    synchronized BlobUpload upload(Owner owner, String id) {
+    synchronized BlobUpload requireUpload(Owner owner, String id) {
         return Optional.ofNullable(uploads.get(id))
                 .filter(upload -> upload.owner().equals(owner) && !upload.isExpired())
-                .orElseThrow(BlobUpload::unknown);
+                .orElseThrow(BlobUpload::unknownUpload);
     }
 
     /** As {@link BlobUpload#append}. An upload that exceeds the size limit or the disk is cancelled. */
@@ -145,10 +145,10 @@ final class StagingArea {
 
     /** Stages a verified file in another repository, as a hard link. Returns false if linking fails, as it does across file systems. */
     synchronized boolean mount(Owner owner, String digest, Path file) {
-        requireRoom(owner);
+        requireRoomForBlob(owner);
         try {
             Path link = newPath();
-            Links.createHard(link, file);
+            FileLinks.createHard(link, file);
             add(new Key(owner, digest), link);
             return true;
         } catch (IOException | UnsupportedOperationException e) {
@@ -158,13 +158,13 @@ final class StagingArea {
 
     private void add(Key key, Path file) {
         Blob earlier = blobs.get(key);
-        keep(key, earlier == null ? file : earlier.file(), false);
+        putWithNewExpiry(key, earlier == null ? file : earlier.file(), false);
         if (earlier != null) {
             RecursiveDelete.deleteOrWarn(file);
         }
     }
 
-    private Path keep(Key key, Path file, boolean isReleased) {
+    private Path putWithNewExpiry(Key key, Path file, boolean isReleased) {
         long expiresNanos = nanoClock.getAsLong() + (isReleased ? RELEASE_DELAY : BLOB_TIMEOUT).toNanos();
         blobs.put(key, new Blob(file, expiresNanos, isReleased));
         return file;
@@ -172,7 +172,7 @@ final class StagingArea {
 
     /** Ends an upload and deletes its file. Idempotent, and without effect on an upload that is complete. */
     synchronized void cancel(BlobUpload upload) {
-        upload.end();
+        upload.abort();
         if (uploads.remove(upload.id()) != null) {
             budget.release(upload.file());
             RecursiveDelete.deleteOrWarn(upload.file());
@@ -182,7 +182,7 @@ final class StagingArea {
     /** Returns a waiting blob, and postpones its expiry. */
     synchronized Optional<Path> find(Owner owner, String digest) {
         Key key = new Key(owner, digest);
-        return Optional.ofNullable(blobs.get(key)).map(blob -> keep(key, blob.file(), false));
+        return Optional.ofNullable(blobs.get(key)).map(blob -> putWithNewExpiry(key, blob.file(), false));
     }
 
     /** As {@link #find}, but searches all of the grant's repositories that match {@code repositories}. */
@@ -196,8 +196,9 @@ final class StagingArea {
     }
 
     /** Shortens the lifetime of blobs that have become part of a stored image to {@link #RELEASE_DELAY}. */
-    synchronized void release(Owner owner, Collection<String> digests) {
-        digests.forEach(digest -> find(owner, digest).ifPresent(file -> keep(new Key(owner, digest), file, true)));
+    synchronized void releaseBlobs(Owner owner, Collection<String> digests) {
+        digests.forEach(digest ->
+                find(owner, digest).ifPresent(file -> putWithNewExpiry(new Key(owner, digest), file, true)));
     }
 
     /** Deletes a waiting blob, and returns whether there was one. */
@@ -207,7 +208,7 @@ final class StagingArea {
         return removed.isPresent();
     }
 
-    synchronized void expire() {
+    synchronized void deleteExpired() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
         long nowNanos = nanoClock.getAsLong();
         // Requests do not say to which push they belong, so any unfinished push to the repository keeps its blobs

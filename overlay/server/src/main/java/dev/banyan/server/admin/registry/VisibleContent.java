@@ -39,7 +39,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
     }
 
     private boolean isVisible(PushedImage image) {
-        return caller.covers(image.selector()) || reachesAllMembers(image);
+        return caller.coversSelector(image.selector()) || reachesAllMembers(image);
     }
 
     /** Whether an image targets every member that the grant's selector matches. */
@@ -67,7 +67,8 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
 
     private Stream<Blob> storedBlobs(Predicate<String> repositories, String digest) {
         return commands.catalog().all().stream()
-                .filter(image -> repositories.test(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
+                .filter(image ->
+                        repositories.test(AuxiliaryImages.mainRepositoryOf(image.repository())) && isVisible(image))
                 .map(commands::copyOf)
                 .flatMap(copy -> copy.blob(digest).map(file -> new Blob(file, copy.verify())).stream());
     }

@@ -15,7 +15,7 @@ public final class AllowField {
     public static Optional<List<String>> of(SendOptions options) {
         return RequestValues.onlyIf(
                 !options.allowed().isEmpty(),
-                options.allowed().stream().sorted().map(AllowField::name).toList());
+                options.allowed().stream().sorted().map(AllowField::wireName).toList());
     }
 
     /** Returns options that also allow the named conditions, or throws {@link BadRequestException}. */
@@ -26,14 +26,16 @@ public final class AllowField {
 
     private static Allow parse(String text) {
         return Arrays.stream(Allow.values())
-                .filter(condition -> name(condition).equals(text))
+                .filter(condition -> wireName(condition).equals(text))
                 .findFirst()
                 .orElseThrow(() -> new BadRequestException("'allow' may contain only "
-                        + Arrays.stream(Allow.values()).map(AllowField::name).toList() + ", but contains "
+                        + Arrays.stream(Allow.values())
+                                .map(AllowField::wireName)
+                                .toList() + ", but contains "
                         + BadRequestException.quoted(text)));
     }
 
-    private static String name(Allow condition) {
+    private static String wireName(Allow condition) {
         return condition.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

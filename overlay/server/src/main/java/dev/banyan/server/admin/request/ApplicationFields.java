@@ -28,12 +28,13 @@ public record ApplicationFields(Optional<List<Hook>> hooks, Optional<List<String
 
     /** Throws {@link IllegalArgumentException} for an invalid value. */
     DeployOptions applyTo(DeployOptions options) {
-        DeployOptions hooked =
-                hooks.map(ApplicationFields::byHook).map(options::withHooks).orElse(options);
+        DeployOptions hooked = hooks.map(ApplicationFields::commandsByHook)
+                .map(options::withHooks)
+                .orElse(options);
         return images.map(hooked::withImages).orElse(hooked);
     }
 
-    private static Map<DeployHook, List<String>> byHook(List<Hook> hooks) {
+    private static Map<DeployHook, List<String>> commandsByHook(List<Hook> hooks) {
         Map<DeployHook, List<String>> commands = new EnumMap<>(DeployHook.class);
         for (Hook hook : hooks) {
             if (commands.put(DeployHook.ofKey(hook.name()), hook.command()) != null) {

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.request;
 /** An invalid request. Its message is returned to the client with status 400. */
 public final class BadRequestException extends RuntimeException {
     private static final long serialVersionUID = 1;
-    private static final int QUOTED_CHARS = 100;
+    private static final int QUOTED_CHARS_MAX = 100;
 
     /** The message names the field or parameter, and how to correct it. */
     public BadRequestException(String message) {
@@ -12,6 +12,6 @@ public final class BadRequestException extends RuntimeException {
 
     /** Quotes and truncates a value for an error message. */
     public static String quoted(String value) {
-        return "'" + (value.length() <= QUOTED_CHARS ? value : value.substring(0, QUOTED_CHARS) + "...") + "'";
+        return "'" + (value.length() <= QUOTED_CHARS_MAX ? value : value.substring(0, QUOTED_CHARS_MAX) + "...") + "'";
     }
 }

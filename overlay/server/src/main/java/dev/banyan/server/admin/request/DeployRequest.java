@@ -17,7 +17,7 @@ public record DeployRequest(
 
     /** Returns the validated path on the node. */
     public Path path() {
-        return RequestValues.path(file);
+        return RequestValues.absolutePath(file);
     }
 
     /** Returns the validated options. */

@@ -23,7 +23,7 @@ public record DirectoryFields(
     }
 
     DirectoryOptions options() {
-        return keeping(keepVersions)
+        return defaultsWithKeepVersions(keepVersions)
                 .withExclude(exclude.orElse(List.of()))
                 .withInclude(include.orElse(List.of()))
                 .withExecutable(executable.orElse(List.of()))
@@ -46,7 +46,7 @@ public record DirectoryFields(
         return options();
     }
 
-    static DirectoryOptions keeping(Optional<Integer> versions) {
+    static DirectoryOptions defaultsWithKeepVersions(Optional<Integer> versions) {
         try {
             return versions.map(DirectoryOptions.defaults()::withKeepVersions).orElse(DirectoryOptions.defaults());
         } catch (IllegalArgumentException e) {

@@ -72,7 +72,7 @@ public final class DownloadBodies {
         public SendOptions sendOptions() {
             RecipientFields named =
                     memberCount() > 0 ? new RecipientFields(Optional.empty(), recipients.where()) : recipients;
-            return named.options(getClass()).withLimit(options().limitBitsPerSecond());
+            return named.sendOptions(getClass()).withLimit(options().limitBitsPerSecond());
         }
 
         /** Returns the number of recipients to choose at random; 0 for all that are selected. */

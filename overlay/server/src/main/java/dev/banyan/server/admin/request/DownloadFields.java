@@ -4,7 +4,7 @@ import static dev.banyan.server.admin.request.RequestReader.invalid;
 import static dev.banyan.server.admin.request.RequestValues.onlyIf;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
@@ -20,20 +20,23 @@ public record DownloadFields(
                 onlyIf(options.limitBitsPerSecond() > 0, Long.toString(options.limitBitsPerSecond())));
     }
 
-    URI uri(Class<? extends Record> request) {
+    URI uri(Class<? extends Record> requestType) {
         try {
-            return Origin.requireUri(url);
+            return OriginClient.requireUri(url);
         } catch (IllegalArgumentException e) {
-            throw invalid(request, String.valueOf(e.getMessage()));
+            throw invalid(requestType, String.valueOf(e.getMessage()));
         }
     }
 
-    FetchOptions options(Class<? extends Record> request, boolean onlyFromGroup) {
+    FetchOptions options(Class<? extends Record> requestType, boolean onlyFromGroup) {
         try {
             return new FetchOptions(
-                    headers.orElse(Map.of()), digest, onlyFromGroup, RequestValues.rate("limit", limit.orElse("0")));
+                    headers.orElse(Map.of()),
+                    digest,
+                    onlyFromGroup,
+                    RequestValues.parseRate("limit", limit.orElse("0")));
         } catch (IllegalArgumentException e) {
-            throw invalid(request, String.valueOf(e.getMessage()));
+            throw invalid(requestType, String.valueOf(e.getMessage()));
         }
     }
 

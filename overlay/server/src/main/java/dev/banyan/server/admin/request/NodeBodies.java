@@ -22,13 +22,13 @@ public final class NodeBodies {
         }
 
         /** Validates {@code up}, {@code down} and {@code source}, and returns a function that applies them. Omitted limits stay unchanged. */
-        public UnaryOperator<NodeLimits> nodeChange() {
+        public UnaryOperator<NodeLimits> limitsUpdate() {
             if (isEmpty()) {
                 throw invalid(getClass(), "the body changes no limit");
             }
-            Optional<Long> upRate = up.map(text -> RequestValues.rate("up", text));
-            Optional<Long> downRate = down.map(text -> RequestValues.rate("down", text));
-            Optional<Long> sourceRate = source.map(text -> RequestValues.rate("source", text));
+            Optional<Long> upRate = up.map(text -> RequestValues.parseRate("up", text));
+            Optional<Long> downRate = down.map(text -> RequestValues.parseRate("down", text));
+            Optional<Long> sourceRate = source.map(text -> RequestValues.parseRate("source", text));
             return limits -> new NodeLimits(
                     upRate.orElse(limits.upBitsPerSecond()),
                     downRate.orElse(limits.downBitsPerSecond()),
@@ -37,7 +37,7 @@ public final class NodeBodies {
 
         /** Returns the validated limit between sites; empty if it stays unchanged. */
         public Optional<Long> crossSiteBitsPerSecond() {
-            return crossSite.map(text -> RequestValues.rate("crossSite", text));
+            return crossSite.map(text -> RequestValues.parseRate("crossSite", text));
         }
     }
 

@@ -23,6 +23,6 @@ public record PromoteRequest(
 
     /** Returns the validated options. */
     public DeployOptions options() {
-        return rollout.options().withDirectory(DirectoryFields.keeping(keepVersions));
+        return rollout.options().withDirectory(DirectoryFields.defaultsWithKeepVersions(keepVersions));
     }
 }

@@ -24,22 +24,23 @@ public record RecipientFields(Optional<Object> to, Optional<String> where) {
         return where.map(RequestValues::selector);
     }
 
-    List<String> names(Class<? extends Record> request) {
+    List<String> names(Class<? extends Record> requestType) {
         if (to.isEmpty()) {
             return List.of();
         }
         if (!(to.get() instanceof List<?> names) || names.isEmpty()) {
-            throw invalid(request, "the field 'to' must be a non-empty list of names");
+            throw invalid(requestType, "the field 'to' must be a non-empty list of names");
         }
         if (!names.stream().allMatch(String.class::isInstance)) {
-            throw invalid(request, "the field 'to' must contain only strings");
+            throw invalid(requestType, "the field 'to' must contain only strings");
         }
-        return RequestValues.receivers(names.stream().map(String.class::cast).toList());
+        return RequestValues.requireNonBlankNames(
+                names.stream().map(String.class::cast).toList());
     }
 
-    SendOptions options(Class<? extends Record> request) {
+    SendOptions sendOptions(Class<? extends Record> requestType) {
         SendOptions selected =
                 selector().map(SendOptions.defaults()::withSelector).orElse(SendOptions.defaults());
-        return to.isPresent() ? selected.withReceivers(names(request)) : selected;
+        return to.isPresent() ? selected.withReceivers(names(requestType)) : selected;
     }
 }

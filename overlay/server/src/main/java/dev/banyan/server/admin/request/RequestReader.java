@@ -64,10 +64,10 @@ public final class RequestReader {
         }
     }
 
-    private final Class<? extends Record> request;
+    private final Class<? extends Record> requestType;
 
-    private RequestReader(Class<? extends Record> request) {
-        this.request = request;
+    private RequestReader(Class<? extends Record> requestType) {
+        this.requestType = requestType;
     }
 
     /**
@@ -77,7 +77,7 @@ public final class RequestReader {
      */
     public static <T extends Record> T read(byte[] body, Class<T> type) {
         RequestReader reader = new RequestReader(type);
-        return type.cast(reader.object("the body", reader.parse(body), type));
+        return type.cast(reader.readObject("the body", reader.parse(body), type));
     }
 
     /** Throws a {@link BadRequestException} unless the body is absent or an empty object. */
@@ -88,37 +88,37 @@ public final class RequestReader {
     }
 
     /** Returns an error that ends with the usage of the request. */
-    static BadRequestException invalid(Class<? extends Record> request, String problem) {
+    static BadRequestException invalid(Class<? extends Record> requestType, String problem) {
         return new BadRequestException(
-                problem + "; " + request.getAnnotation(RequestBody.class).usage());
+                problem + "; " + requestType.getAnnotation(RequestBody.class).usage());
     }
 
     private JsonNode parse(byte[] body) {
         if (body.length == 0) {
-            if (!request.getAnnotation(RequestBody.class).optional()) {
-                throw invalid(request, "the request has no body");
+            if (!requestType.getAnnotation(RequestBody.class).optional()) {
+                throw invalid(requestType, "the request has no body");
             }
             return MAPPER.createObjectNode();
         }
         try {
             JsonNode tree = MAPPER.readTree(body);
             if (!tree.isObject()) {
-                throw invalid(request, "the body is not a JSON object");
+                throw invalid(requestType, "the body is not a JSON object");
             }
             return tree;
         } catch (JsonProcessingException e) {
             String cause = e.getOriginalMessage().lines().findFirst().orElse("it is malformed");
-            throw invalid(request, "the body is not JSON: " + cause);
+            throw invalid(requestType, "the body is not JSON: " + cause);
         } catch (IOException e) {
-            throw invalid(request, "the body is not JSON: invalid UTF-8");
+            throw invalid(requestType, "the body is not JSON: invalid UTF-8");
         }
     }
 
-    private Object object(String subject, JsonNode object, Class<?> type) {
+    private Object readObject(String subject, JsonNode object, Class<?> type) {
         Shape shape = SHAPES.get(type);
         object.fieldNames().forEachRemaining(name -> {
             if (!shape.fields().contains(name)) {
-                throw invalid(request, subject + " has an unknown field " + BadRequestException.quoted(name));
+                throw invalid(requestType, subject + " has an unknown field " + BadRequestException.quoted(name));
             }
         });
         return bind(object, shape);
@@ -126,7 +126,7 @@ public final class RequestReader {
 
     private Object bind(JsonNode object, Shape shape) {
         Object[] values = shape.components().stream()
-                .map(component -> component(object, component))
+                .map(component -> readComponent(object, component))
                 .toArray();
         try {
             return shape.constructor().newInstance(values);
@@ -135,7 +135,7 @@ public final class RequestReader {
         }
     }
 
-    private Object component(JsonNode object, RecordComponent component) {
+    private Object readComponent(JsonNode object, RecordComponent component) {
         Class<?> type = component.getType();
         JsonNode value = object.get(component.getName());
         if (type == StrategyFields.class) {
@@ -143,11 +143,12 @@ public final class RequestReader {
                     .filter(option -> object.has(option.field))
                     .collect(Collectors.toMap(
                             option -> option.field,
-                            option -> value(option.field, object.get(option.field), StrategyFields.typeOf(option)))));
+                            option ->
+                                    readValue(option.field, object.get(option.field), StrategyFields.typeOf(option)))));
         } else if (type.isRecord()) {
             return bind(object, SHAPES.get(type));
         } else if (value != null) {
-            return value(component.getName(), value, component.getGenericType());
+            return readValue(component.getName(), value, component.getGenericType());
         } else if (type == Optional.class) {
             return Optional.empty();
         } else if (type == List.class) {
@@ -155,18 +156,18 @@ public final class RequestReader {
         } else if (type == boolean.class) {
             return false;
         }
-        throw invalid(request, "the body has no field '" + component.getName() + "'");
+        throw invalid(requestType, "the body has no field '" + component.getName() + "'");
     }
 
-    private Object value(String field, JsonNode value, Type type) {
+    private Object readValue(String field, JsonNode value, Type type) {
         if (type instanceof ParameterizedType generic) {
             Type element = generic.getActualTypeArguments()[0];
             if (generic.getRawType().equals(Optional.class)) {
-                return Optional.of(value(field, value, element));
+                return Optional.of(readValue(field, value, element));
             }
             return generic.getRawType().equals(List.class)
-                    ? list(field, value, (Class<?>) element)
-                    : headers(field, value);
+                    ? readList(field, value, (Class<?>) element)
+                    : readHeaders(field, value);
         } else if (type.equals(String.class)) {
             require(value.isTextual(), field, "a string");
             return value.textValue();
@@ -185,24 +186,24 @@ public final class RequestReader {
         throw new IllegalArgumentException("the field '" + field + "' has the unsupported type " + type);
     }
 
-    private List<?> list(String field, JsonNode list, Class<?> element) {
+    private List<?> readList(String field, JsonNode list, Class<?> element) {
         if (element.isRecord()) {
             require(list.isArray() && list.valueStream().allMatch(JsonNode::isObject), field, "a list of objects");
             String subject = "an element of '" + field + "'";
             return list.valueStream()
-                    .map(value -> object(subject, value, element))
+                    .map(value -> readObject(subject, value, element))
                     .toList();
         }
         require(list.isArray() && list.valueStream().allMatch(JsonNode::isTextual), field, "a list of strings");
         return list.valueStream().map(JsonNode::textValue).toList();
     }
 
-    private Map<String, String> headers(String field, JsonNode object) {
+    private Map<String, String> readHeaders(String field, JsonNode object) {
         require(object.isObject(), field, "an object");
         Map<String, String> headers = new HashMap<>();
         object.forEachEntry((name, value) -> {
             if (!value.isTextual()) {
-                throw invalid(request, "the header " + BadRequestException.quoted(name) + " must be a string");
+                throw invalid(requestType, "the header " + BadRequestException.quoted(name) + " must be a string");
             }
             headers.put(name, value.textValue());
         });
@@ -215,7 +216,7 @@ public final class RequestReader {
 
     private void require(boolean valid, String field, String expected) {
         if (!valid) {
-            throw invalid(request, "the field '" + field + "' must be " + expected);
+            throw invalid(requestType, "the field '" + field + "' must be " + expected);
         }
     }
 }

@@ -25,7 +25,7 @@ public final class RequestValues {
     }
 
     /** Returns the names of recipients after validating them. */
-    public static List<String> receivers(List<String> names) {
+    public static List<String> requireNonBlankNames(List<String> names) {
         if (names.stream().anyMatch(String::isBlank)) {
             throw new BadRequestException("'to' contains an empty name: " + names);
         }
@@ -33,7 +33,7 @@ public final class RequestValues {
     }
 
     /** Parses a limit, in bits per second. */
-    public static long rate(String field, String text) {
+    public static long parseRate(String field, String text) {
         try {
             return SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond());
         } catch (IllegalArgumentException e) {
@@ -41,7 +41,7 @@ public final class RequestValues {
         }
     }
 
-    static Path path(String text) {
+    static Path absolutePath(String text) {
         Path path;
         try {
             path = Path.of(text);

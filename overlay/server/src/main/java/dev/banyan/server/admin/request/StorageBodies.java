@@ -27,7 +27,7 @@ public final class StorageBodies {
     @RequestBody(usage = "send {}, or for example {\"kinds\": [\"cache\", \"sent\"], \"dryRun\": true}")
     public record PruneRequest(Optional<List<String>> kinds, boolean dryRun) {
         /** Returns the kinds, or throws a {@link BadRequestException}. */
-        public Set<StorageKind> selected() {
+        public Set<StorageKind> selectedKinds() {
             Set<StorageKind> selected = EnumSet.noneOf(StorageKind.class);
             List<StorageKind> known = Stream.of(StorageKind.values())
                     .filter(StorageKind::isPrunable)
@@ -82,7 +82,7 @@ public final class StorageBodies {
 
         /** Returns the validated names and labels of the selected members; empty for all members. */
         public List<String> to() {
-            return recipients.options(getClass()).receivers();
+            return recipients.sendOptions(getClass()).receivers();
         }
     }
 
@@ -91,7 +91,7 @@ public final class StorageBodies {
     public record UnpinRequest(String name, RecipientFields recipients) {
         /** Returns the validated names and labels of the selected members; empty for all members. */
         public List<String> to() {
-            return recipients.options(getClass()).receivers();
+            return recipients.sendOptions(getClass()).receivers();
         }
     }
 }

@@ -40,7 +40,7 @@ public final class TopicBodies {
         }
 
         /** Returns the messages after validating their number. */
-        public List<Entry> entries() {
+        public List<Entry> checkedMessages() {
             if (messages.isEmpty() || messages.size() > MESSAGES_MAX) {
                 throw invalid(getClass(), "'messages' must be a list of 1 to " + MESSAGES_MAX + " messages");
             }
@@ -75,7 +75,7 @@ public final class TopicBodies {
     public record BackupRequest(String file) {
         /** Returns the file, or throws a {@link BadRequestException}. */
         public Path path() {
-            return RequestValues.path(file);
+            return RequestValues.absolutePath(file);
         }
     }
 }

@@ -44,14 +44,14 @@ public final class TransferBodies {
 
         /** Returns the validated path on the node. */
         public Path path() {
-            return RequestValues.path(file);
+            return RequestValues.absolutePath(file);
         }
 
         /** Returns the validated options. */
         public SendOptions options() {
             SendOptions options = recipients
-                    .options(getClass())
-                    .withLimit(RequestValues.rate("limit", limit.orElse("0")))
+                    .sendOptions(getClass())
+                    .withLimit(RequestValues.parseRate("limit", limit.orElse("0")))
                     .withDirectory(directory.options());
             return AllowField.apply(allow, dryRun.orElse(false) ? options.asRehearsal() : options);
         }
@@ -84,8 +84,8 @@ public final class TransferBodies {
         /** Returns the validated options. */
         public SendOptions options() {
             SendOptions options = recipients
-                    .options(getClass())
-                    .withLimit(RequestValues.rate("limit", limit.orElse("0")))
+                    .sendOptions(getClass())
+                    .withLimit(RequestValues.parseRate("limit", limit.orElse("0")))
                     .withDirectory(directory.uploadOptions());
             return AllowField.apply(allow, dryRun ? options.asRehearsal() : options);
         }
@@ -96,7 +96,7 @@ public final class TransferBodies {
     public record TransferLimitRequest(String limit) {
         /** Returns the validated limit; 0 for none. */
         public long bitsPerSecond() {
-            return RequestValues.rate("limit", limit);
+            return RequestValues.parseRate("limit", limit);
         }
     }
 
@@ -113,7 +113,7 @@ public final class TransferBodies {
             Optional<String> version, RecipientFields recipients, Optional<List<String>> allow) {
         /** Returns the validated options. */
         public SendOptions options() {
-            return AllowField.apply(allow, recipients.options(getClass()));
+            return AllowField.apply(allow, recipients.sendOptions(getClass()));
         }
     }
 }

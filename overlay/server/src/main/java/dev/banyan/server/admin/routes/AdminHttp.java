@@ -87,7 +87,7 @@ final class AdminHttp {
         this.delayedCancellation =
                 Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
                         settings.streamCancellationDelay(), Attributes.cancellationStrategyFailStage())));
-        var sealed = routes.sealed().handler(system);
+        var sealed = routes.sealedRoute().handler(system);
         this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
     }
 
@@ -98,7 +98,7 @@ final class AdminHttp {
                 .watchTermination(Keep.right())
                 .mapAsync(settings.pipeliningLimit(), request -> {
                     CompletionStage<HttpResponse> response = respond.apply(request);
-                    gate.hold(peer, response);
+                    gate.allowIdleUntil(peer, response);
                     return response;
                 })
                 .watchTermination((requests, responses) -> requests.thenCompose(done -> responses))
@@ -128,7 +128,8 @@ final class AdminHttp {
                         upgraded.complete(Done.getInstance());
                     }
                     HttpRequest request = current.get();
-                    return (HttpResponse) probe.watch(request == null ? response : routes.finished(request, response));
+                    return (HttpResponse)
+                            probe.withProbes(request == null ? response : routes.adaptResponse(request, response));
                 },
                 request -> {
                     current.set(request);
@@ -138,12 +139,12 @@ final class AdminHttp {
                 .join(exchanges.atop(protocol).atop(pings).atop(transport).atop(probe.observer()))
                 .watchTermination((running, closed) -> {
                     // A WebSocket may be silent for hours, for example while its client reads a pipe.
-                    var unused = upgraded.thenRun(() -> gate.hold(connection.remoteAddress(), closed));
+                    var unused = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
                     closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));
                     return running.first();
                 })
-                .join(routes.supervised(connection))
+                .join(routes.connectionFlow(connection))
                 .addAttributes(delayedCancellation)
                 .run(system)
                 .exceptionally(failure -> Done.getInstance());

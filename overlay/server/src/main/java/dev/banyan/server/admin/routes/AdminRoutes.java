@@ -60,25 +60,25 @@ final class AdminRoutes extends PortRoutes {
     }
 
     @Override
-    Route sealed() {
+    Route sealedRoute() {
         Route sealed =
                 extractRequest(this::serve).seal(ErrorResponses.ofRejections(), ErrorResponses.ofExceptions(settings));
         return withRequestTimeoutResponse(
-                request -> finished(request, ErrorResponses.timeout(request, settings)), () -> sealed);
+                request -> adaptResponse(request, ErrorResponses.timeout(request, settings)), () -> sealed);
     }
 
     private Route serve(HttpRequest http) {
-        peer(http).ifPresent(gate::requested);
-        Optional<TopicAccess> application = browsers.application(http);
-        if (application.isPresent()) {
+        peer(http).ifPresent(gate::onRequest);
+        Optional<TopicAccess> topicAccess = browsers.topicAccess(http);
+        if (topicAccess.isPresent()) {
             peer(http).ifPresent(peer -> {
                 admitRestricted(peer);
-                gate.revocable(peer, application.get()::isRevoked);
+                gate.setRevocationCheck(peer, topicAccess.get()::isRevoked);
             });
             HttpRequest cleaned = BrowserAccess.withoutUrlToken(http);
             return mapRequest(
                     original -> cleaned,
-                    () -> routes(cleaned, application, TOPIC_TOKEN, PROBE)
+                    () -> routes(cleaned, topicAccess, TOPIC_TOKEN, PROBE)
                             .orElse(complete(ErrorResponses.topicsOnly())));
         }
         Optional<HttpResponse> toBrowser = BrowserAccess.hasUrlToken(http)
@@ -90,23 +90,23 @@ final class AdminRoutes extends PortRoutes {
         // A request with a valid token may use any host name, because a page that uses DNS rebinding cannot know a
         // token.
         if (hosts.allows(http.getUri().host()) || bearerScope(http).isPresent()) {
-            return routes(http, Optional.empty(), PROBE, NO_TOKEN).orElse(authorized(http));
+            return routes(http, Optional.empty(), PROBE, NO_TOKEN).orElse(routesForCredentials(http));
         }
         Route refused = complete(ErrorResponses.foreignHost(http));
         return hosts.isOpenToNetwork() ? routes(http, Optional.empty(), PROBE).orElse(refused) : refused;
     }
 
-    private Route authorized(HttpRequest http) {
+    private Route routesForCredentials(HttpRequest http) {
         if (http.getHeader(Authorization.class).isEmpty()) {
-            return ConsoleRoutes.withSession(sessions, (scope, proof) -> routesOf(scope, http));
+            return ConsoleRoutes.withSession(sessions, (scope, proof) -> routesForScope(scope, http));
         }
         return bearerScope(http)
-                .map(scope -> routes(http, Optional.empty(), BEARER_TOKEN).orElse(routesOf(scope, http)))
+                .map(scope -> routes(http, Optional.empty(), BEARER_TOKEN).orElse(routesForScope(scope, http)))
                 .orElseGet(() -> complete(ErrorResponses.unauthorized()));
     }
 
-    private Route routesOf(Scope scope, HttpRequest http) {
-        peer(http).ifPresent(scope == Scope.ALL ? gate::authenticated : this::admitRestricted);
+    private Route routesForScope(Scope scope, HttpRequest http) {
+        peer(http).ifPresent(scope == Scope.ALL ? gate::markAuthenticated : this::admitRestricted);
         return scope == Scope.ALL
                 ? routes(http, Optional.of(TopicAccess.ADMIN), READ_TOKEN, TOPIC_TOKEN, ADMIN_TOKEN)
                 : routes(http, Optional.empty(), READ_TOKEN).orElse(complete(ErrorResponses.readOnly()));
@@ -126,12 +126,12 @@ final class AdminRoutes extends PortRoutes {
         ApiRoute route = request.route;
         request.checkParameters();
         Supplier<Route> handler = () -> route.local.orElseThrow().handler().apply(request);
-        return route.isStreamed || route.method.equals(HttpMethods.GET) ? handler.get() : request.afterBody(handler);
+        return route.isStreamed || route.method.equals(HttpMethods.GET) ? handler.get() : request.readBodyThen(handler);
     }
 
     /** Returns the scope of the bearer token in the request; empty if it has no valid one. */
     Optional<Scope> bearerScope(HttpRequest request) {
-        return bearer(request)
+        return bearerToken(request)
                 .flatMap(presented -> token.matches(presented)
                         ? Optional.of(Scope.ALL)
                         : settings.readToken()
@@ -139,7 +139,7 @@ final class AdminRoutes extends PortRoutes {
                                 .map(read -> Scope.READING));
     }
 
-    static Optional<String> bearer(HttpRequest request) {
+    static Optional<String> bearerToken(HttpRequest request) {
         return request.getHeader(Authorization.class)
                 .map(Authorization::credentials)
                 .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
@@ -148,12 +148,12 @@ final class AdminRoutes extends PortRoutes {
 
     /** Admits a client with a read-only or topic token under a lower connection limit, which leaves room for the administrator and probes. */
     private void admitRestricted(InetSocketAddress peer) {
-        gate.authenticatedWithin(peer, HttpSettings.restrictedConnectionsMax(settings));
+        gate.markAuthenticatedUpToQuota(peer, HttpSettings.restrictedConnectionsMax(settings));
     }
 
     @Override
-    HttpResponse finished(HttpRequest request, HttpResponse response) {
-        return browsers.shared(request, Reconnection.retriable(request, response));
+    HttpResponse adaptResponse(HttpRequest request, HttpResponse response) {
+        return browsers.withCorsHeaders(request, Reconnection.asRetriableEvent(request, response));
     }
 
     @Override

@@ -42,22 +42,22 @@ public final class AdminServer {
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
     private final PortGate gate;
-    private final Supplier<AdminHttp> factory;
+    private final Supplier<AdminHttp> httpFactory;
     private final CompletableFuture<Tcp.ServerBinding> binding = new CompletableFuture<>();
 
     // Guarded by this object.
     private @Nullable AdminHttp http;
     private @Nullable CompletionStage<Done> stopped;
 
-    private AdminServer(PortGate gate, Supplier<AdminHttp> factory) {
+    private AdminServer(PortGate gate, Supplier<AdminHttp> httpFactory) {
         this.gate = gate;
-        this.factory = factory;
+        this.httpFactory = httpFactory;
     }
 
     /** Returns the HTTP layer, creating it on first use; empty if the server was stopped before its first connection. */
     private synchronized Optional<AdminHttp> http() {
         if (http == null && stopped == null) {
-            http = factory.get();
+            http = httpFactory.get();
         }
         return Optional.ofNullable(http);
     }
@@ -71,12 +71,12 @@ public final class AdminServer {
         if (isLoaded()) {
             return serve(connection, system);
         }
-        gate.suspendTimeouts(true);
+        gate.setTimeoutsSuspended(true);
         try {
             return serve(connection, system);
         } finally {
-            gate.requested(connection.remoteAddress());
-            gate.suspendTimeouts(false);
+            gate.onRequest(connection.remoteAddress());
+            gate.setTimeoutsSuspended(false);
         }
     }
 
@@ -104,7 +104,7 @@ public final class AdminServer {
     }
 
     /** Records the binding, and registers a shutdown task that gives clients time to read the last messages. */
-    private AdminServer bound(Tcp.ServerBinding port, ActorSystem<?> system) {
+    private AdminServer onBound(Tcp.ServerBinding port, ActorSystem<?> system) {
         binding.complete(port);
         CoordinatedShutdown.get(system)
                 .addTask(
@@ -193,7 +193,7 @@ public final class AdminServer {
                 .mapAsyncUnordered(port.connectionsMax, connection -> server.accept(connection, system))
                 .to(Sink.ignore())
                 .run(system)
-                .thenApply(binding -> server.bound(binding, system))
+                .thenApply(binding -> server.onBound(binding, system))
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(
                         port.cannotListen(ClassUtil.getRootCause(failure).getMessage(), failure)));
     }

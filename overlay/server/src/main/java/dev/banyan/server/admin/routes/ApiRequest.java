@@ -34,7 +34,7 @@ abstract class ApiRequest {
     abstract PortRoutes port();
 
     /** Whether the remote caller satisfies the predicate. Always true on the admin port, whose clients have no access grant. */
-    abstract boolean passes(Predicate<Caller> test);
+    abstract boolean callerSatisfies(Predicate<Caller> test);
 
     AdminBackend backend() {
         return port().backend;
@@ -60,7 +60,7 @@ abstract class ApiRequest {
     }
 
     /** Reads the body into memory, and then continues. Pekko enforces the size limit of {@link HttpSettings}. */
-    Route afterBody(Supplier<Route> next) {
+    Route readBodyThen(Supplier<Route> next) {
         HttpEntity entity =
                 route.bodyBytesMax.<HttpEntity>map(http.entity()::withSizeLimit).orElse(http.entity());
         return onSuccess(

@@ -55,7 +55,7 @@ final class ApiRoute {
     Optional<List<String>> parameters = Optional.of(List.of());
 
     /** The action's name in the audit log of the remote port; empty if only refusals are recorded. */
-    Optional<String> action = Optional.empty();
+    Optional<String> auditAction = Optional.empty();
 
     /** If present, overrides {@code banyan.admin.request-limit}. */
     Optional<Long> bodyBytesMax = Optional.empty();
@@ -93,14 +93,14 @@ final class ApiRoute {
     }
 
     /** Accepts all query parameters, for a standard protocol whose clients may add some. */
-    ApiRoute acceptsAny() {
+    ApiRoute acceptsAnyParameter() {
         parameters = Optional.empty();
         return this;
     }
 
     /** Records every remote request and its result in the audit log, under a short name such as {@code push}. */
     ApiRoute audited(String name) {
-        action = Optional.of(name);
+        auditAction = Optional.of(name);
         return this;
     }
 

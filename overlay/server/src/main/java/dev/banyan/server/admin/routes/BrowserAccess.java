@@ -17,8 +17,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * subscription, because an {@code EventSource} cannot set headers. Responses never allow cookies. Thread-safe.
  */
 final class BrowserAccess {
-    private static final String TOKEN = "access_token";
-    private static final String PREFLIGHT_SECONDS = "600";
+    private static final String TOKEN_PARAMETER = "access_token";
+    private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
 
     private final TopicTokens tokens;
 
@@ -27,24 +27,24 @@ final class BrowserAccess {
     }
 
     /** Returns the permissions of the topic token in the request's header or URL. */
-    Optional<TopicAccess> application(HttpRequest request) {
+    Optional<TopicAccess> topicAccess(HttpRequest request) {
         return hasUrlToken(request)
                 ? request.getUri()
                         .query()
-                        .get(TOKEN)
+                        .get(TOKEN_PARAMETER)
                         .flatMap(tokens::find)
                         .filter(access -> origin(request)
                                 .map(access::allowsOrigin)
                                 // A page on the same origin, as behind a reverse proxy, sends no Origin header.
                                 .orElseGet(access::hasOrigins))
-                : AdminRoutes.bearer(request).flatMap(tokens::find);
+                : AdminRoutes.bearerToken(request).flatMap(tokens::find);
     }
 
     static boolean hasUrlToken(HttpRequest request) {
         return request.method().equals(HttpMethods.GET)
-                && request.getUri().rawQueryString().orElse("").contains(TOKEN + "=")
+                && request.getUri().rawQueryString().orElse("").contains(TOKEN_PARAMETER + "=")
                 && isForTopic(request)
-                && AdminRoutes.bearer(request).isEmpty();
+                && AdminRoutes.bearerToken(request).isEmpty();
     }
 
     /** Removes the token before anything can quote the URL. */
@@ -52,7 +52,7 @@ final class BrowserAccess {
         return hasUrlToken(request)
                 ? request.withUri(request.getUri()
                         .query(Query.create(request.getUri().query().toList().stream()
-                                .filter(parameter -> !parameter.first().equals(TOKEN))
+                                .filter(parameter -> !parameter.first().equals(TOKEN_PARAMETER))
                                 .toList())))
                 : request;
     }
@@ -60,7 +60,7 @@ final class BrowserAccess {
     static HttpResponse invalidUrlToken() {
         return Responses.error(
                         StatusCodes.UNAUTHORIZED,
-                        "the parameter '" + TOKEN + "' must be a topic token whose entry in"
+                        "the parameter '" + TOKEN_PARAMETER + "' must be a topic token whose entry in"
                                 + " banyan.admin.topic-tokens-file lists the page's origin under 'origins'")
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
@@ -80,17 +80,17 @@ final class BrowserAccess {
                                 request.getHeader("Access-Control-Request-Headers")
                                         .map(HttpHeader::value)
                                         .orElse("authorization")),
-                        RawHeader.create("Access-Control-Max-Age", PREFLIGHT_SECONDS))));
+                        RawHeader.create("Access-Control-Max-Age", PREFLIGHT_MAX_AGE_SECONDS))));
     }
 
     /** Adds the CORS headers that let the page read the response, if its origin is allowed. */
-    HttpResponse shared(HttpRequest request, HttpResponse response) {
+    HttpResponse withCorsHeaders(HttpRequest request, HttpResponse response) {
         Optional<String> allowed = allowedOrigin(request);
         if (allowed.isEmpty()) {
             return response;
         }
         // A page must be able to tell a revoked token from a network error.
-        boolean isReadable = AdminRoutes.bearer(request)
+        boolean isReadable = AdminRoutes.bearerToken(request)
                 .map(presented -> tokens.find(presented)
                         .map(access ->
                                 origin(request).filter(access::allowsOrigin).isPresent())

@@ -39,7 +39,7 @@ final class ChunkSplitter {
     private long dataBytes;
 
     /** The rest of a large chunk after the current piece. */
-    private long laterBytes;
+    private long restOfChunkBytes;
 
     /** Returns the bytes for Pekko. Only an incomplete chunk-size line is held back. */
     ByteString split(ByteString received) {
@@ -52,8 +52,8 @@ final class ChunkSplitter {
             if (dataBytes > 0) {
                 at += (int) Math.min(dataBytes, input.size() - at);
                 dataBytes -= at - start;
-                if (dataBytes == 0 && laterBytes > 0) {
-                    output = output.concat(input.slice(sent, at)).concat(nextPiece("\r\n"));
+                if (dataBytes == 0 && restOfChunkBytes > 0) {
+                    output = output.concat(input.slice(sent, at)).concat(startNextPiece("\r\n"));
                     sent = at;
                 }
                 continue;
@@ -62,8 +62,8 @@ final class ChunkSplitter {
             if (end > 0) {
                 at = end;
                 read(input.slice(start, end).decodeString(StandardCharsets.ISO_8859_1));
-                if (laterBytes > 0) {
-                    output = output.concat(input.slice(sent, start)).concat(nextPiece(""));
+                if (restOfChunkBytes > 0) {
+                    output = output.concat(input.slice(sent, start)).concat(startNextPiece(""));
                     sent = at;
                 }
             } else if (input.size() - at > LINE_BYTES_MAX) {
@@ -76,9 +76,9 @@ final class ChunkSplitter {
         return output.concat(input.slice(sent, next == Line.SIZE ? at : input.size()));
     }
 
-    private ByteString nextPiece(String endOfPrevious) {
-        dataBytes = Math.min(laterBytes, CHUNK_BYTES_MAX);
-        laterBytes -= dataBytes;
+    private ByteString startNextPiece(String endOfPrevious) {
+        dataBytes = Math.min(restOfChunkBytes, CHUNK_BYTES_MAX);
+        restOfChunkBytes -= dataBytes;
         return ByteString.fromString(endOfPrevious + Long.toHexString(dataBytes) + "\r\n");
     }
 
@@ -118,7 +118,7 @@ final class ChunkSplitter {
         }
         long bytes = Long.parseLong(size.group(1), 16);
         next = bytes == 0 ? Line.TRAILER : Line.CHUNK_END;
-        laterBytes = bytes > CHUNK_BYTES_MAX ? bytes : 0;
+        restOfChunkBytes = bytes > CHUNK_BYTES_MAX ? bytes : 0;
         dataBytes = bytes;
     }
 

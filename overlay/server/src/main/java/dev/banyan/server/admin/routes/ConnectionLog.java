@@ -20,7 +20,7 @@ final class ConnectionLog extends BusLogging {
 
     @Override
     public void notifyError(Throwable failure, String message) {
-        Throwable cause = ErrorResponses.cause(failure);
+        Throwable cause = ErrorResponses.unwrap(failure);
         if (cause instanceof OverlayException || ErrorResponses.isShutdown(cause)) {
             LOG.info("aborting a response: {}", cause.getMessage());
         } else {

@@ -8,7 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.optionalCookie;
 
 import dev.banyan.server.admin.console.ConsoleFiles;
 import dev.banyan.server.admin.console.ConsoleSessions;
-import dev.banyan.server.admin.console.ConsoleSessions.Proof;
+import dev.banyan.server.admin.console.ConsoleSessions.Credentials;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.ConsoleCode;
@@ -33,7 +33,7 @@ final class ConsoleRoutes {
 
     private ConsoleRoutes() {}
 
-    static Route page(LocalRequest request) {
+    static Route indexPage(LocalRequest request) {
         return FILES.lacksLibraries() ? librariesMissing() : FILES.file("index.html");
     }
 
@@ -54,17 +54,18 @@ final class ConsoleRoutes {
     }
 
     /** Exchanges a login code for a session. */
-    static Route open(LocalRequest request) {
+    static Route logIn(LocalRequest request) {
         ConsoleSessions sessions = request.port().sessions;
-        Optional<ConsoleSessions.Opened> opened =
+        Optional<ConsoleSessions.NewSession> opened =
                 sessions.open(request.body(ConsoleLoginRequest.class).code());
         if (opened.isEmpty()) {
             return complete(Responses.error(
                     StatusCodes.UNAUTHORIZED,
-                    "this login URL was already used or is older than " + Durations.text(ConsoleSessions.CODE_LIFETIME)
+                    "this login URL was already used or is older than "
+                            + Durations.format(ConsoleSessions.CODE_LIFETIME)
                             + "; run 'banyan console' for a new one"));
         }
-        Proof proof = opened.get().proof();
+        Credentials proof = opened.get().proof();
         HttpCookie cookie = HttpCookie.create(sessions.cookieName(), proof.cookie())
                 .withPath("/")
                 .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
@@ -75,11 +76,11 @@ final class ConsoleRoutes {
     }
 
     /** Reports whether the session is valid, and whether it is read-only. */
-    static Route session(LocalRequest request) {
+    static Route sessionStatus(LocalRequest request) {
         return withSession(request.port().sessions, (scope, proof) -> ok(Map.of("readOnly", scope == Scope.READING)));
     }
 
-    static Route end(LocalRequest request) {
+    static Route logOut(LocalRequest request) {
         request.requireEmptyBody();
         return withSession(request.port().sessions, (scope, proof) -> {
             request.port().sessions.end(proof);
@@ -88,10 +89,10 @@ final class ConsoleRoutes {
     }
 
     /** Calls the handler if the request has the cookie and the key of a session. Otherwise responds with status 401. */
-    static Route withSession(ConsoleSessions sessions, BiFunction<Scope, Proof, Route> handler) {
+    static Route withSession(ConsoleSessions sessions, BiFunction<Scope, Credentials, Route> handler) {
         return extractRequest(request -> optionalCookie(
                 sessions.cookieName(),
-                cookie -> cookie.flatMap(pair -> SessionKey.key(request).map(key -> new Proof(pair.value(), key)))
+                cookie -> cookie.flatMap(pair -> SessionKey.key(request).map(key -> new Credentials(pair.value(), key)))
                         .flatMap(proof -> sessions.scope(proof).map(scope -> handler.apply(scope, proof)))
                         .orElseGet(() -> complete(ErrorResponses.unauthorized()))));
     }

@@ -15,31 +15,31 @@ final class CursorTracker {
 
     private @Nullable Subscription subscription;
 
-    /** Returns the source with tracking added. The caller must call {@link #written} for each delivery. */
-    <T> Source<T, Subscription> follow(Source<T, Subscription> source) {
-        return source.map(this::emitted).mapMaterializedValue(this::started);
+    /** Returns the source with tracking added. The caller must call {@link #onWritten} for each delivery. */
+    <T> Source<T, Subscription> track(Source<T, Subscription> source) {
+        return source.map(this::onEmitted).mapMaterializedValue(this::onStarted);
     }
 
-    private synchronized Subscription started(Subscription started) {
+    private synchronized Subscription onStarted(Subscription started) {
         subscription = started;
         return started;
     }
 
-    private synchronized <T> T emitted(T delivery) {
-        unwritten.add(latest());
+    private synchronized <T> T onEmitted(T delivery) {
+        unwritten.add(subscriptionCursor());
         return delivery;
     }
 
-    private Optional<String> latest() {
+    private Optional<String> subscriptionCursor() {
         return subscription == null ? Optional.empty() : subscription.cursor();
     }
 
-    synchronized void written() {
+    synchronized void onWritten() {
         unwritten.poll();
     }
 
     /** The latest cursor that covers only written deliveries. */
     synchronized Optional<String> cursor() {
-        return unwritten.isEmpty() ? latest() : unwritten.element();
+        return unwritten.isEmpty() ? subscriptionCursor() : unwritten.element();
     }
 }

@@ -33,10 +33,10 @@ final class DeferredResponses {
         this.keepAliveInterval = keepAlive.compareTo(KEEP_ALIVE_MAX) < 0 ? keepAlive : KEEP_ALIVE_MAX;
     }
 
-    /** Starts the work unless the limit on streams is reached, and responds as {@link #of} does, without a request timeout. */
+    /** Starts the work unless the limit on streams is reached, and responds as {@link #responseFor} does, without a request timeout. */
     Route start(Supplier<CompletionStage<?>> work, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
         return streams.ifBelowLimit(
-                () -> withoutRequestTimeout(() -> completeWithFuture(of(work.get(), status, errorResponse))));
+                () -> withoutRequestTimeout(() -> completeWithFuture(responseFor(work.get(), status, errorResponse))));
     }
 
     /** Starts a command, whose response has status 202. */
@@ -51,18 +51,19 @@ final class DeferredResponses {
      * @param status for an early result
      * @param errorResponse maps an early failure to a response
      */
-    CompletionStage<HttpResponse> of(
+    CompletionStage<HttpResponse> responseFor(
             CompletionStage<?> report, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
         return report.toCompletableFuture()
                 .thenApply(value -> Responses.json(status, value))
                 .exceptionally(errorResponse)
-                .completeOnTimeout(deferred(report), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(keepAliveResponse(report), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private HttpResponse deferred(CompletionStage<?> report) {
+    private HttpResponse keepAliveResponse(CompletionStage<?> report) {
         CompletableFuture<ByteString> bytes = report.toCompletableFuture()
-                .thenApply(Responses::bytes)
-                .exceptionally(failure -> Responses.bytes(ErrorResponses.body(failure, OpenStreams.describe(failure))))
+                .thenApply(Responses::toJson)
+                .exceptionally(failure ->
+                        Responses.toJson(ErrorResponses.body(failure, OpenStreams.messageForClient(failure))))
                 .thenApply(ByteString::fromArray);
         Source<ByteString, ?> body = Source.completionStage(bytes)
                 .keepAlive(keepAliveInterval, () -> ByteString.fromString("\n"))

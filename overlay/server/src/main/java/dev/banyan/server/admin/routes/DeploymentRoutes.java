@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import static dev.banyan.server.admin.routes.Responses.ok;
-import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeployedApplication;
@@ -60,7 +60,7 @@ final class DeploymentRoutes {
     }
 
     static Route list(LocalRequest request) {
-        return report(view(request)
+        return okWhenDone(view(request)
                 .list()
                 .thenApply(all -> Map.of(
                         "deployments", all.stream().map(DeploymentReport::of).toList())));
@@ -68,7 +68,7 @@ final class DeploymentRoutes {
 
     static Route status(LocalRequest request) {
         Deployments view = view(request);
-        return report(status(view, request).thenCompose(status -> detailed(view, status)));
+        return okWhenDone(status(view, request).thenCompose(status -> detailedReport(view, status)));
     }
 
     static CompletionStage<DeploymentStatus> status(Deployments view, ApiRequest request) {
@@ -78,8 +78,8 @@ final class DeploymentRoutes {
                 .orElseGet(() -> view.status(request.name()));
     }
 
-    static CompletionStage<DeploymentReport> detailed(Deployments deployments, DeploymentStatus status) {
-        Deployments own = deployments.environment(Environments.text(status.environment()));
+    static CompletionStage<DeploymentReport> detailedReport(Deployments deployments, DeploymentStatus status) {
+        Deployments own = deployments.environment(Environments.displayName(status.environment()));
         Map<String, Requester> requesters = own.requesters(status.plainName());
         Map<String, DeployedApplication> applications = own.applications(status.plainName());
         DeploymentReport plain = DeploymentReport.of(status, null, requesters, applications);

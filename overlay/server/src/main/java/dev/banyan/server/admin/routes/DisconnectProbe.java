@@ -31,7 +31,7 @@ final class DisconnectProbe {
             List.of(Duration.ZERO, Duration.ofMillis(10), Duration.ofMillis(100), Duration.ofSeconds(1));
 
     private static final Map<MediaType, ByteString> KEEP_ALIVES = Map.of(
-            Responses.LINES.mediaType(), Responses.LINE_END, MediaTypes.TEXT_EVENT_STREAM, EventStream.KEEP_ALIVE);
+            Responses.NDJSON.mediaType(), Responses.LINE_END, MediaTypes.TEXT_EVENT_STREAM, EventStream.KEEP_ALIVE);
 
     /** Propagates a cancellation at once. By default each stage delays it, and the delays would add up to about a second. */
     private static final Attributes CANCEL_AT_ONCE =
@@ -42,11 +42,12 @@ final class DisconnectProbe {
 
     /** Returns the layer that observes the connection. It must be directly above the socket. */
     BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> observer() {
-        return BidiFlow.fromFlows(outputEnded.atEnd().addAttributes(CANCEL_AT_ONCE), inputEnded.atEnd());
+        return BidiFlow.fromFlows(
+                outputEnded.raiseOnTermination().addAttributes(CANCEL_AT_ONCE), inputEnded.raiseOnTermination());
     }
 
     /** Returns the response with the keep-alives added, or unchanged if its format has none. */
-    HttpResponse watch(HttpResponse response) {
+    HttpResponse withProbes(HttpResponse response) {
         ResponseEntity entity = response.entity();
         ByteString keepAlive =
                 entity.isChunked() ? KEEP_ALIVES.get(entity.getContentType().mediaType()) : null;
@@ -54,13 +55,13 @@ final class DisconnectProbe {
             return response;
         }
         Source<ByteString, NotUsed> probes = inputEnded
-                .next()
+                .whenRaised()
                 .mapConcat(ended -> DELAYS)
                 .flatMapConcat(delay -> Source.single(keepAlive).initialDelay(delay))
                 .concat(Source.never());
         Source<ByteString, ?> body = entity.getDataBytes()
                 .merge(probes, true)
-                .merge(outputEnded.next().mapConcat(ended -> List.<ByteString>of()), true)
+                .merge(outputEnded.whenRaised().mapConcat(ended -> List.<ByteString>of()), true)
                 .addAttributes(CANCEL_AT_ONCE);
         return response.withEntity(HttpEntities.create(entity.getContentType(), body));
     }
@@ -70,7 +71,7 @@ final class DisconnectProbe {
         /** Replaced for each response, because a shared future would retain all earlier responses of the connection. */
         private CompletableFuture<Done> raised = new CompletableFuture<>();
 
-        Flow<ByteString, ByteString, NotUsed> atEnd() {
+        Flow<ByteString, ByteString, NotUsed> raiseOnTermination() {
             return Flow.<ByteString>create().watchTermination((notUsed, end) -> {
                 var unused = end.whenComplete((done, failure) -> raise());
                 return notUsed;
@@ -82,7 +83,7 @@ final class DisconnectProbe {
         }
 
         /** Returns a source that emits when this direction ends. Sources from earlier calls no longer emit. */
-        synchronized Source<Done, NotUsed> next() {
+        synchronized Source<Done, NotUsed> whenRaised() {
             if (!raised.isDone()) {
                 raised = new CompletableFuture<>();
             }

@@ -24,20 +24,21 @@ final class DurableSession {
     /** The stream pauses at this many unacknowledged lines. */
     static final int UNACKNOWLEDGED_MAX = 4096;
 
-    static final String REPLACED = "another client has subscribed with the same durable name";
+    static final String REPLACED_MESSAGE = "another client has subscribed with the same durable name";
 
     private static final byte[] NO_VALUE = {};
 
-    private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
+    private final String ackPrefix =
+            Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
     private final SharedKillSwitch killSwitch = KillSwitches.shared("durable-session");
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
     private final String topic;
     private Consumer<Delivery<?>> markProcessed = delivery -> {};
-    private Runnable cancel = () -> {};
-    private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
+    private Runnable cancelSubscription = () -> {};
+    private CompletableFuture<Done> windowOpen = CompletableFuture.completedFuture(Done.getInstance());
     private CompletionStage<Done> outcome = ended;
-    private long sent;
+    private long sentLines;
 
     DurableSession(String topic) {
         this.topic = topic;
@@ -47,42 +48,42 @@ final class DurableSession {
         return topic;
     }
 
-    Source<SubscriptionEvent, Subscription> attach(Source<SubscriptionEvent, Subscription> events) {
-        return events.mapAsync(1, this::number)
+    Source<SubscriptionEvent, Subscription> attachTo(Source<SubscriptionEvent, Subscription> events) {
+        return events.mapAsync(1, this::assignAck)
                 .via(killSwitch.<SubscriptionEvent>flow())
-                .mapMaterializedValue(this::started);
+                .mapMaterializedValue(this::onStarted);
     }
 
-    private synchronized Subscription started(Subscription subscription) {
+    private synchronized Subscription onStarted(Subscription subscription) {
         markProcessed = subscription::acknowledge;
-        cancel = subscription::cancel;
+        cancelSubscription = subscription::cancel;
         outcome = subscription.ended();
         outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
         return subscription;
     }
 
     /** Gives a line its {@code ack} value. Completes when the line may be sent. */
-    synchronized CompletionStage<SubscriptionEvent> number(SubscriptionEvent event) {
+    synchronized CompletionStage<SubscriptionEvent> assignAck(SubscriptionEvent event) {
         Delivery<byte[]> delivery = Objects.requireNonNull(event.delivery());
         unacknowledged.add(
                 delivery instanceof Delivery.Message<byte[]> message
                         ? new Delivery.Message<>(
                                 NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE)
                         : delivery);
-        sent++;
-        SubscriptionEvent numbered = new SubscriptionEvent(event.line().withAck(prefix + sent), delivery);
+        sentLines++;
+        SubscriptionEvent numbered = new SubscriptionEvent(event.line().withAck(ackPrefix + sentLines), delivery);
         if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
-            room = new CompletableFuture<>();
+            windowOpen = new CompletableFuture<>();
         }
-        return room.thenApply(done -> numbered);
+        return windowOpen.thenApply(done -> numbered);
     }
 
-    boolean isSourceOf(String ack) {
-        return ack.startsWith(prefix);
+    boolean hasIssued(String ack) {
+        return ack.startsWith(ackPrefix);
     }
 
     synchronized boolean hasSent() {
-        return sent > 0;
+        return sentLines > 0;
     }
 
     boolean hasEnded() {
@@ -91,19 +92,19 @@ final class DurableSession {
 
     /** Records a line and all earlier ones as processed, also after the session has ended. Returns false if this session has not sent that line. */
     synchronized boolean acknowledge(String ack) {
-        String digits = isSourceOf(ack) ? ack.substring(prefix.length()) : "";
+        String digits = hasIssued(ack) ? ack.substring(ackPrefix.length()) : "";
         long upTo = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : Long.MAX_VALUE;
-        if (upTo > (room.isDone() ? sent : sent - 1)) {
+        if (upTo > (windowOpen.isDone() ? sentLines : sentLines - 1)) {
             return false;
         }
-        while (sent - unacknowledged.size() < upTo) {
+        while (sentLines - unacknowledged.size() < upTo) {
             Delivery<byte[]> delivery = unacknowledged.remove();
             // After the session has ended, acknowledging an interruption notice could clear a newer notice that the
             // client has not seen.
             if (!hasEnded() || !delivery.marksInterruption()) {
                 markProcessed.accept(delivery);
             }
-            room.complete(Done.getInstance());
+            windowOpen.complete(Done.getInstance());
         }
         return true;
     }
@@ -115,15 +116,15 @@ final class DurableSession {
     /** Ends the session. Completes when its durable name is free and its position is saved, or fails if saving fails. */
     synchronized CompletionStage<Done> end() {
         // Unlike a broken connection, cancelling does not count as a failed delivery attempt.
-        cancel.run();
+        cancelSubscription.run();
         killSwitch.shutdown();
         CompletionStage<Done> result = outcome;
         return ended.thenCompose(free -> result);
     }
 
     /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
-    CompletionStage<Done> replace() {
-        killSwitch.abort(new OverlayException(REPLACED));
+    CompletionStage<Done> abortAsReplaced() {
+        killSwitch.abort(new OverlayException(REPLACED_MESSAGE));
         return ended;
     }
 }

@@ -65,7 +65,7 @@ final class DurableSessions {
     /** Returns the open or recently ended session that issued the {@code ack} value. */
     synchronized Optional<DurableSession> find(String name, String topic, String ack) {
         return Stream.concat(Stream.ofNullable(open.get(name)), endedOf(name).map(Ended::session))
-                .filter(session -> session.topic().equals(topic) && session.isSourceOf(ack))
+                .filter(session -> session.topic().equals(topic) && session.hasIssued(ack))
                 .findFirst();
     }
 }

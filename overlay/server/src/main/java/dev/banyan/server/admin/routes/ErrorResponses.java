@@ -84,17 +84,17 @@ final class ErrorResponses {
                 "{} {} timed out after {}",
                 request.method().value(),
                 request.getUri().path(),
-                Durations.text(settings.requestTimeout()));
+                Durations.format(settings.requestTimeout()));
         return Responses.error(
                 StatusCodes.SERVICE_UNAVAILABLE,
-                "the request timed out after " + Durations.text(settings.requestTimeout())
+                "the request timed out after " + Durations.format(settings.requestTimeout())
                         + " (banyan.admin.request-timeout); check the node's log, or retry");
     }
 
     static HttpResponse ofFailure(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = unwrap(failure);
         if (cause instanceof OverlayException rejection) {
-            return conflict(rejection);
+            return ofRefusal(rejection);
         }
         if (cause instanceof ForbiddenException) {
             return Responses.error(StatusCodes.FORBIDDEN, String.valueOf(cause.getMessage()));
@@ -109,7 +109,7 @@ final class ErrorResponses {
 
     /** Whether the cause is the end of the server's ActorSystem, which is part of every shutdown and every rebuild of the control plane. */
     static boolean isShutdown(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = unwrap(failure);
         return cause instanceof AbruptStreamTerminationException
                 || (cause instanceof IllegalStateException
                         && TERMINATING
@@ -121,7 +121,7 @@ final class ErrorResponses {
         return Responses.error(StatusCodes.SERVICE_UNAVAILABLE, RESTARTING);
     }
 
-    static Throwable cause(Throwable failure) {
+    static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
@@ -131,7 +131,7 @@ final class ErrorResponses {
                 "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
     }
 
-    private static HttpResponse conflict(OverlayException rejection) {
+    private static HttpResponse ofRefusal(OverlayException rejection) {
         if (rejection instanceof UploadException upload) {
             return Responses.json(
                     StatusCodes.get(upload.reason().status()), body(upload, String.valueOf(upload.getMessage())));
@@ -147,13 +147,13 @@ final class ErrorResponses {
 
     /** The JSON of a failure, with a code if a client must recognise it. */
     static Map<String, String> body(Throwable failure, String message) {
-        if (cause(failure) instanceof UploadException upload) {
+        if (unwrap(failure) instanceof UploadException upload) {
             return new TreeMap<>(Map.of("code", upload.reason().code(), "error", message));
         }
         if (isShutdown(failure)) {
             return new TreeMap<>(Map.of("code", "unavailable", "error", message));
         }
-        return cause(failure) instanceof DeploymentBusyException
+        return unwrap(failure) instanceof DeploymentBusyException
                 ? new TreeMap<>(Map.of("code", "busy", "error", message))
                 : Map.of("error", message);
     }
@@ -182,13 +182,13 @@ final class ErrorResponses {
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
-                .match(OverlayException.class, e -> complete(conflict(e)))
+                .match(OverlayException.class, e -> complete(ofRefusal(e)))
                 .match(EntityStreamSizeException.class, e -> complete(tooLong(settings)))
                 .match(
                         TimeoutException.class,
                         e -> complete(Responses.error(
                                 StatusCodes.REQUEST_TIMEOUT,
-                                "the body did not arrive within " + Durations.text(settings.requestTimeout())
+                                "the body did not arrive within " + Durations.format(settings.requestTimeout())
                                         + " (banyan.admin.request-timeout)")))
                 .match(
                         ExceptionWithErrorInfo.class,

@@ -30,7 +30,7 @@ final class EventStream {
     private static final ByteString EVENT_END = ByteString.fromString("\n\n");
 
     /** The position that event IDs encode. Null for a durable subscription, whose position the node keeps. */
-    private final @Nullable ResumePoint point;
+    private final @Nullable ResumePoint resumePoint;
 
     private final CursorTracker cursors = new CursorTracker();
     private final ListenOptions options;
@@ -42,7 +42,8 @@ final class EventStream {
     /** Whether the topic's stored last values are still being sent. Events have no IDs meanwhile, because an ID cannot say which values remain. */
     private boolean sendsLastValues;
 
-    EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
+    EventStream(
+            HttpRequest request, ListenOptions requested, long runId, Duration retention, Instant lastInterruption) {
         Instant now = Instant.now();
         boolean durable = requested.durableName().isPresent();
         Optional<ResumePoint> last = Reconnection.lastEventId(request, now)
@@ -51,7 +52,7 @@ final class EventStream {
                         .orElseThrow(() ->
                                 new BadRequestException("the header Last-Event-ID must be the ID of an event, was "
                                         + BadRequestException.quoted(id))));
-        this.point = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, run, now));
+        this.resumePoint = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, runId, now));
         ListenOptions start = last.map(from ->
                         from.options(retention).withSlowPolicy(requested.basic().slowPolicy()))
                 .orElse(requested);
@@ -59,7 +60,7 @@ final class EventStream {
         this.wasReplaced = Reconnection.wasReplaced(request);
         this.isEventSource = Reconnection.isEventSource(request);
         this.resumed = last.isPresent();
-        this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
+        this.interrupted = last.isPresent() && last.get().resume(runId, now, retention, lastInterruption);
         this.sendsLastValues = options.startsWithLast();
     }
 
@@ -75,14 +76,14 @@ final class EventStream {
     }
 
     /** Adds cursor tracking, and drops an end-of-replay notice that the client did not ask for. Apply it directly to the subscription's source. */
-    Source<SubscriptionEvent, Subscription> follow(Source<SubscriptionEvent, Subscription> source) {
-        if (point == null) {
+    Source<SubscriptionEvent, Subscription> trackCursor(Source<SubscriptionEvent, Subscription> source) {
+        if (resumePoint == null) {
             return source;
         }
         // A subscription to new messages uses the stores only for its cursor, and has no replay to end.
         boolean replays =
                 options.startsWithLast() || !(options.basic().start() instanceof SubscribeOptions.Start.Latest);
-        return cursors.follow(source.filter(event ->
+        return cursors.track(source.filter(event ->
                 replays || event.delivery() == null || !event.delivery().marksEndOfReplay()));
     }
 
@@ -106,41 +107,41 @@ final class EventStream {
     private ByteString encode(SubscriptionEvent event) {
         Delivery<byte[]> delivery = event.delivery();
         String type = event.line().type();
-        if (point != null && delivery != null) {
-            cursors.written();
+        if (resumePoint != null && delivery != null) {
+            cursors.onWritten();
             // A resumed subscription reports the end of every retained publisher again; drop the repeated notices.
-            if (resumed && type.equals(TopicLine.ENDED) && !point.isReading(delivery.publisher())) {
+            if (resumed && type.equals(TopicLine.ENDED) && !resumePoint.isReading(delivery.publisher())) {
                 return ByteString.emptyByteString();
             }
-            point.delivered(delivery, Instant.now());
+            resumePoint.onDelivered(delivery, Instant.now());
             sendsLastValues &= !delivery.marksEndOfReplay();
-        } else if (point != null && type.equals(TopicLine.READY)) {
-            point.ready(Instant.now());
+        } else if (resumePoint != null && type.equals(TopicLine.READY)) {
+            resumePoint.onReady(Instant.now());
         }
         // Some clients adopt an ID before the event is complete, so the ID follows the data.
         return ByteString.fromString("data: ")
-                .concat(ByteString.fromArrayUnsafe(Responses.bytes(event.line())))
-                .concat(Reconnection.idOf(event.line(), wasReplaced, Instant.now())
+                .concat(ByteString.fromArrayUnsafe(Responses.toJson(event.line())))
+                .concat(Reconnection.markerIdOf(event.line(), wasReplaced, Instant.now())
                         .map(EventStream::endWithId)
-                        .orElseGet(this::end));
+                        .orElseGet(this::endOfEvent));
     }
 
     private ByteString heartbeat() {
-        if (point != null) {
-            point.tick(Instant.now());
+        if (resumePoint != null) {
+            resumePoint.tick(Instant.now());
         }
         // Some libraries discard the ID of an event without data. The event name keeps heartbeats out of their message
         // handlers.
-        boolean needsData = isEventSource && point != null && !sendsLastValues;
+        boolean needsData = isEventSource && resumePoint != null && !sendsLastValues;
         return ByteString.fromString(needsData ? "event: heartbeat\ndata: {\"type\":\"heartbeat\"}" : ":")
-                .concat(end());
+                .concat(endOfEvent());
     }
 
-    private ByteString end() {
-        if (point != null) {
-            cursors.cursor().ifPresent(point::moveCursor);
+    private ByteString endOfEvent() {
+        if (resumePoint != null) {
+            cursors.cursor().ifPresent(resumePoint::moveCursor);
         }
-        return point == null || sendsLastValues ? EVENT_END : endWithId(point.id());
+        return resumePoint == null || sendsLastValues ? EVENT_END : endWithId(resumePoint.id());
     }
 
     private static ByteString endWithId(String id) {

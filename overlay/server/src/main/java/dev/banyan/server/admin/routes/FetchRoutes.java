@@ -45,14 +45,14 @@ import org.apache.pekko.util.ByteString;
  */
 final class FetchRoutes {
     /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
-    private static final long DIRECT_BYTES_MIN = 8 << 20;
+    private static final long CACHE_READ_BYTES_MIN = 8 << 20;
 
     private static final Pattern OUTPUT_FILE = Pattern.compile("(?s)/(.*/)?\\.banyan-[0-9a-f]+\\.part");
 
     private FetchRoutes() {}
 
     /** Responds only when the first bytes have arrived, so that a failure before then gets an error status. */
-    static Route content(LocalRequest request) {
+    static Route streamContent(LocalRequest request) {
         FetchRequest body = request.body(FetchRequest.class);
         long position = body.offset();
         FetchOptions options = body.options();
@@ -64,10 +64,10 @@ final class FetchRoutes {
                     CompletionStage<HttpResponse> response = request.port()
                             .fetches
                             .join(
-                                    request.header(FetchHeaders.REQUEST).orElse(""),
+                                    request.header(FetchHeaders.REQUEST_ID).orElse(""),
                                     body,
                                     () -> request.backend().transfers().fetch(uri, options, output),
-                                    content -> afterFirstBytes(request, content, position));
+                                    content -> respondWithContent(request, content, position));
                     return completeWithFuture(response.exceptionally(FetchRoutes::errorResponse));
                 }));
     }
@@ -102,20 +102,20 @@ final class FetchRoutes {
 
     /** Status 411 tells the client to download the content itself, and status 502 tells it that it may retry. */
     private static HttpResponse errorResponse(Throwable failure) {
-        Throwable cause = ErrorResponses.cause(failure);
+        Throwable cause = ErrorResponses.unwrap(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause.getCause() instanceof NotSharedException) {
             return Responses.error(StatusCodes.LENGTH_REQUIRED, message);
         }
-        OriginException origin = OriginException.in(cause).orElse(null);
+        OriginException origin = OriginException.findIn(cause).orElse(null);
         if (origin == null) {
             return ErrorResponses.ofFailure(failure);
         }
         List<HttpHeader> headers = new ArrayList<>();
-        headers.add(RawHeader.create(FetchHeaders.ORIGIN, outcome(origin)));
+        headers.add(RawHeader.create(FetchHeaders.ORIGIN_STATUS, originStatus(origin)));
         origin.retryAfter()
                 .ifPresent(wait -> headers.add(RawHeader.create("Retry-After", Long.toString(wait.toSeconds()))));
-        origin.location()
+        origin.redirectTarget()
                 .filter(target -> origin.status() == StatusCodes.UNAUTHORIZED.intValue())
                 .ifPresent(target -> headers.add(RawHeader.create(
                         FetchHeaders.LOGIN_HOST, HttpUrl.of(target).bareHost())));
@@ -125,17 +125,17 @@ final class FetchRoutes {
                 .addHeaders(headers);
     }
 
-    private static String outcome(OriginException failure) {
+    private static String originStatus(OriginException failure) {
         if (failure.status() > 0) {
             return Integer.toString(failure.status());
         }
-        if (failure.isChanged()) {
-            return FetchHeaders.CHANGED;
+        if (failure.isContentChanged()) {
+            return FetchHeaders.CONTENT_CHANGED;
         }
         return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
-    private static CompletionStage<HttpResponse> afterFirstBytes(
+    private static CompletionStage<HttpResponse> respondWithContent(
             LocalRequest request, FetchedContent content, long position) {
         if (position > content.bytes()) {
             throw new BadRequestException(
@@ -146,19 +146,19 @@ final class FetchRoutes {
         }
         boolean readsCache = request.header(FetchHeaders.READS_CACHE).isPresent();
         long length = content.bytes() - position;
-        if (readsCache && length >= DIRECT_BYTES_MIN && content instanceof FetchResult result) {
-            Optional<String> entry = result.cacheEntry();
+        if (readsCache && length >= CACHE_READ_BYTES_MIN && content instanceof FetchResult result) {
+            Optional<String> entry = result.cacheEntryName();
             if (entry.isPresent()) {
-                return afterFirstPart(
+                return respondAfterFirstPart(
                                 request.port(), content, BlockChecksums.lengthFor(length), result.checksums(position))
                         .thenApply(response ->
                                 response.addHeader(RawHeader.create(FetchHeaders.CACHE_ENTRY, entry.get())));
             }
         }
-        return afterFirstPart(request.port(), content, length, content.content(position));
+        return respondAfterFirstPart(request.port(), content, length, content.content(position));
     }
 
-    private static CompletionStage<HttpResponse> afterFirstPart(
+    private static CompletionStage<HttpResponse> respondAfterFirstPart(
             PortRoutes port, FetchedContent content, long length, Source<ByteString, NotUsed> body) {
         return body.prefixAndTail(1)
                 .runWith(Sink.head(), port.system)

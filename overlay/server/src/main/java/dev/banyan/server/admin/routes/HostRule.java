@@ -10,16 +10,16 @@ import org.apache.pekko.http.javadsl.model.Host;
  * belong to a tunnel.
  */
 final class HostRule {
-    private final String configured;
-    private final InetAddress bound;
+    private final String configuredHost;
+    private final InetAddress boundAddress;
 
     /**
-     * @param configured the value of {@code banyan.admin.host}
-     * @param bound the address to which that host resolves
+     * @param configuredHost the value of {@code banyan.admin.host}
+     * @param boundAddress the address to which that host resolves
      */
-    HostRule(String configured, InetAddress bound) {
-        this.configured = configured.toLowerCase(Locale.ROOT);
-        this.bound = bound;
+    HostRule(String configuredHost, InetAddress boundAddress) {
+        this.configuredHost = configuredHost.toLowerCase(Locale.ROOT);
+        this.boundAddress = boundAddress;
     }
 
     boolean allows(Host host) {
@@ -27,16 +27,16 @@ final class HostRule {
             return allows(host.getInetAddresses().iterator().next());
         }
         String name = host.address().toLowerCase(Locale.ROOT);
-        return !name.isEmpty() && (name.equals("localhost") || name.equals(configured));
+        return !name.isEmpty() && (name.equals("localhost") || name.equals(configuredHost));
     }
 
     /** Whether other machines can reach the port. They may then send health probes with any host name, as they can with an IP address. */
     boolean isOpenToNetwork() {
-        return !bound.isLoopbackAddress();
+        return !boundAddress.isLoopbackAddress();
     }
 
     /** An IP address cannot be rebound, so a port that listens on all addresses accepts any of them. */
     private boolean allows(InetAddress address) {
-        return address.isLoopbackAddress() || address.equals(bound) || bound.isAnyLocalAddress();
+        return address.isLoopbackAddress() || address.equals(boundAddress) || boundAddress.isAnyLocalAddress();
     }
 }

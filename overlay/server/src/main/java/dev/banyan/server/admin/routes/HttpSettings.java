@@ -13,10 +13,10 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 /** The Pekko HTTP settings of the admin API, which override those for other servers in the process. */
 final class HttpSettings {
     /** The connections reserved for authenticated clients, even during an anonymous flood: all streams, plus 16 ordinary requests. */
-    private static final int CONNECTIONS_MAX = AdminSettings.STREAM_LIMIT_MAX + 16;
+    private static final int RESERVED_CONNECTIONS = AdminSettings.STREAM_LIMIT_MAX + 16;
 
     /** Added to the request timeout to give the idle timeout. Short, because idle connections occupy slots. */
-    private static final Duration IDLE_TIME = Duration.ofSeconds(2);
+    private static final Duration IDLE_MARGIN = Duration.ofSeconds(2);
 
     private HttpSettings() {}
 
@@ -54,7 +54,7 @@ final class HttpSettings {
     }
 
     static int connectionsMax(AdminSettings settings) {
-        return CONNECTIONS_MAX + PendingConnections.LIMIT + restrictedConnectionsMax(settings);
+        return RESERVED_CONNECTIONS + PendingConnections.LIMIT + restrictedConnectionsMax(settings);
     }
 
     /** The connection quota of topic tokens and the read-only token. A subscriber may have a second connection for its acknowledgements. */
@@ -64,7 +64,7 @@ final class HttpSettings {
 
     /** The longest time that a connection may be idle, and that an unauthenticated connection may take to complete a request. */
     static Duration idleTimeout(AdminSettings settings) {
-        return settings.requestTimeout().plus(IDLE_TIME);
+        return settings.requestTimeout().plus(IDLE_MARGIN);
     }
 
     /** The keep-alive interval of long-lived connections. */

@@ -48,31 +48,31 @@ final class IdempotencyKeys<R> {
      *
      * @param fingerprint identifies the content of the request
      * @param request may fail only if it had no effect, because a failure frees the key
-     * @param repeated marks the result that a repetition gets
+     * @param markRepeated marks the result that a repetition gets
      * @throws RefusedException if the key belongs to other content, or the table is full
      */
-    CompletionStage<R> once(
+    CompletionStage<R> executeOnce(
             TopicAccess sender,
             String sendersKey,
             String fingerprint,
             Supplier<CompletionStage<R>> request,
-            UnaryOperator<R> repeated) {
+            UnaryOperator<R> markRepeated) {
         String key = qualified(sender, sendersKey);
         CompletableFuture<Done> start = new CompletableFuture<>();
         CompletableFuture<R> result = start.thenCompose(started -> request.get())
-                .whenComplete((value, failure) -> finished(sender, key, failure == null));
-        Execution<R> first = register(sender, key, new Execution<>(fingerprint, result));
+                .whenComplete((value, failure) -> onFinished(sender, key, failure == null));
+        Execution<R> first = putIfAbsent(sender, key, new Execution<>(fingerprint, result));
         if (first == null) {
             start.complete(Done.getInstance());
             return result;
         }
         if (!first.fingerprint().equals(fingerprint)) {
-            throw reused();
+            throw keyReusedError();
         }
-        return first.result().thenApply(repeated);
+        return first.result().thenApply(markRepeated);
     }
 
-    static RefusedException reused() {
+    static RefusedException keyReusedError() {
         return new RefusedException(
                 StatusCodes.UNPROCESSABLE_CONTENT,
                 "this Idempotency-Key was used with another topic, parameter, message or header; repeat the first request unchanged, or use a new key for a new message");
@@ -83,7 +83,7 @@ final class IdempotencyKeys<R> {
         return sender.namespace() + "\n" + key;
     }
 
-    private synchronized @Nullable Execution<R> register(TopicAccess sender, String key, Execution<R> execution) {
+    private synchronized @Nullable Execution<R> putIfAbsent(TopicAccess sender, String key, Execution<R> execution) {
         long now = nanoClock.getAsLong();
         while (!expiries.isEmpty() && now - expiries.element().atNanos() > 0) {
             Expiry expired = expiries.remove();
@@ -97,7 +97,7 @@ final class IdempotencyKeys<R> {
         if (!budget.hasRoom(sender, 1)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
-                    "the limit of " + limit + " idempotency keys in " + Durations.text(WINDOW)
+                    "the limit of " + limit + " idempotency keys in " + Durations.format(WINDOW)
                             + ", or this token's share of it, is reached; retry later, or publish in batches");
         }
         budget.take(sender, 1);
@@ -105,7 +105,7 @@ final class IdempotencyKeys<R> {
         return null;
     }
 
-    private synchronized void finished(TopicAccess sender, String key, boolean executed) {
+    private synchronized void onFinished(TopicAccess sender, String key, boolean executed) {
         if (executed) {
             expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + WINDOW.toNanos()));
         } else {

@@ -38,13 +38,13 @@ final class ImageRoutes {
     static final List<String> PARAMETERS =
             List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
 
-    private static final Duration PAUSE_MAX = Duration.ofDays(1);
+    private static final Duration READ_TIMEOUT = Duration.ofDays(1);
 
     private ImageRoutes() {}
 
     static Route list(ApiRequest request) {
         List<ImageLine> images = request.backend().images().list().stream()
-                .filter(image -> request.passes(caller -> RemoteImages.isWithin(caller, image)))
+                .filter(image -> request.callerSatisfies(caller -> RemoteImages.isVisibleTo(caller, image)))
                 .toList();
         return ok(Map.of("images", images));
     }
@@ -54,24 +54,24 @@ final class ImageRoutes {
     }
 
     static Route pushSocket(LocalRequest request) {
-        return socket(request, unrestrictedPush(request));
+        return pushOverSocket(request, unrestrictedPush(request));
     }
 
     private static Flow<ByteString, PushReport, NotUsed> unrestrictedPush(LocalRequest request) {
         ImageRequest options = options(request.query());
-        return pushing(
+        return pushFlow(
                 request,
                 archive -> request.backend()
                         .images()
                         .push(archive, Long.MAX_VALUE, List.of(), options, "", repository -> {}));
     }
 
-    static Route socket(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {
+    static Route pushOverSocket(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {
         return request.port().streams.socketUpload(push.map(report -> Map.of("pushed", report)));
     }
 
     /** @param push blocks while it reads the archive */
-    static Flow<ByteString, PushReport, NotUsed> pushing(ApiRequest request, Function<InputStream, PushReport> push) {
+    static Flow<ByteString, PushReport, NotUsed> pushFlow(ApiRequest request, Function<InputStream, PushReport> push) {
         return Flow.<ByteString>create()
                 .prefixAndTail(0)
                 .mapAsync(1, parts -> pushOnOwnThread(request.port().system, parts.second(), push));
@@ -89,14 +89,14 @@ final class ImageRoutes {
                             return failure;
                         })
                         .build())
-                .runWith(StreamConverters.asInputStream(PAUSE_MAX), system);
+                .runWith(StreamConverters.asInputStream(READ_TIMEOUT), system);
         return result.completeAsync(() -> push.apply(archive), ListenerThreads.POOL);
     }
 
     static ImageRequest options(QueryParameters given) {
         Optional<Integer> keep = given.text("keep").equals(Optional.of(String.valueOf(ImageRequest.KEEP_ALL)))
                 ? Optional.of(ImageRequest.KEEP_ALL)
-                : given.positive("keep");
+                : given.positiveInt("keep");
         if (keep.orElse(1) > ImageCatalog.KEEP_MAX) {
             throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
         }
@@ -107,7 +107,7 @@ final class ImageRoutes {
                 given.flag("allMembers"),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 given.flag("pin"),
-                given.positive("maxFailures").orElse(0));
+                given.positiveInt("maxFailures").orElse(0));
     }
 
     private static String validatedSelectorText(Selector selector) {

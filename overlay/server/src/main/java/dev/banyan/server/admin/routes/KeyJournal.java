@@ -75,7 +75,7 @@ final class KeyJournal {
     // Confined to the disk executor.
     private final Map<String, Entry> running = new HashMap<>();
     private final ByteArrayOutputStream unwritten = new ByteArrayOutputStream();
-    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+    private final List<CompletableFuture<Void>> awaitingSync = new ArrayList<>();
     private @Nullable Map<String, Entry> restored;
     private long restoredSinceNanos;
     private long rotatedNanos;
@@ -92,11 +92,11 @@ final class KeyJournal {
         this.rotatedNanos = restoredSinceNanos;
     }
 
-    CompletionStage<Optional<Entry>> earlier(String key) {
+    CompletionStage<Optional<Entry>> findFromEarlierRun(String key) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     Optional<Entry> entry =
-                            Optional.ofNullable(restored().get(key)).filter(this::isCurrent);
+                            Optional.ofNullable(restored().get(key)).filter(this::isRestorable);
                     // Restart the window, so that a client that retries while a store is offline does not lose its key.
                     entry.ifPresent(wanted -> restoredSinceNanos = nanoClock.getAsLong());
                     return entry;
@@ -104,7 +104,7 @@ final class KeyJournal {
                 disk);
     }
 
-    private boolean isCurrent(Entry entry) {
+    private boolean isRestorable(Entry entry) {
         Duration ageMax = entry.state() == State.BEGUN ? AGE_MAX.plus(RUNNING_MAX) : AGE_MAX;
         return entry.state() != State.ABANDONED && wallMillis.getAsLong() - entry.writtenMillis() <= ageMax.toMillis();
     }
@@ -162,7 +162,7 @@ final class KeyJournal {
             Entry entry = new Entry(VERSION, key, fingerprint, State.BEGUN, now, now, null);
             restored().remove(key);
             running.put(key, entry);
-            waiting.add(synced);
+            awaitingSync.add(synced);
             append(entry);
         });
         return synced;
@@ -193,7 +193,7 @@ final class KeyJournal {
     /** The line break comes first, so that a torn line does not spoil the next. */
     private void encode(Entry entry) {
         unwritten.write('\n');
-        unwritten.writeBytes(Responses.bytes(entry));
+        unwritten.writeBytes(Responses.toJson(entry));
     }
 
     private void flush() {
@@ -215,8 +215,8 @@ final class KeyJournal {
             isFailing = true;
         }
         unwritten.reset();
-        List<CompletableFuture<Void>> done = List.copyOf(waiting);
-        waiting.clear();
+        List<CompletableFuture<Void>> done = List.copyOf(awaitingSync);
+        awaitingSync.clear();
         done.forEach(synced -> synced.complete(null));
     }
 
@@ -224,13 +224,13 @@ final class KeyJournal {
         boolean isNew = Files.notExists(file);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             unwritten.writeTo(Channels.newOutputStream(channel));
-            if (isNew || !waiting.isEmpty()) {
+            if (isNew || !awaitingSync.isEmpty()) {
                 channel.force(false);
             }
         }
         if (isNew) {
             rotatedNanos = nanoClock.getAsLong();
-            AtomicFile.at(file).syncName();
+            AtomicFile.at(file).syncParent();
         }
     }
 }

@@ -36,7 +36,7 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 final class KeyedPublication {
     /** The value of this header is a hash of the key and the content, a dot, and the index of the message in its request. */
-    static final String HEADER = DurableTopics.KEY_HEADER;
+    static final String KEY_HEADER_NAME = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
 
@@ -56,7 +56,7 @@ final class KeyedPublication {
     /** The response to the first request with a key, as given to that request or to a repetition. */
     record Result(HttpResponse response, Instant began, boolean isRepeated) {
         Result repeated() {
-            return new Result(PublishRoutes.replayed(response), began, true);
+            return new Result(PublishRoutes.markReplayed(response), began, true);
         }
     }
 
@@ -101,10 +101,11 @@ final class KeyedPublication {
 
     /** Executes a request whose key is not in {@link IdempotencyKeys}. Fails only if this request has published nothing. */
     CompletionStage<HttpResponse> run() {
-        return journal.map(keyJournal -> keyJournal.earlier(hash))
+        return journal.map(keyJournal -> keyJournal.findFromEarlierRun(hash))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
                 .thenComposeAsync(
-                        entry -> entry.map(this::repeat).orElseGet(this::publishFirst), system.executionContext());
+                        entry -> entry.map(this::handleRepetition).orElseGet(this::publishFirst),
+                        system.executionContext());
     }
 
     /** If a repeated request first timed out, checks whether the stores have synced its messages since, which saves the client a duplicate. */
@@ -116,10 +117,10 @@ final class KeyedPublication {
                 || !target.options().receivers().isEmpty()) {
             return CompletableFuture.completedStage(first.response());
         }
-        return find(first.began().minus(CLOCK_MARGIN))
+        return findPublished(first.began().minus(CLOCK_MARGIN))
                 .thenCompose(found -> found.size() < request.messages().size()
                         ? CompletableFuture.completedStage(first.response())
-                        : confirmed(found).thenCompose(all -> replayed(response(all))))
+                        : awaitStoredCopies(found).thenCompose(all -> replayed(response(all))))
                 .exceptionally(unconfirmed -> first.response());
     }
 
@@ -135,19 +136,19 @@ final class KeyedPublication {
     /** Publishes, unless the stores know that some node has already published under this key. */
     private CompletionStage<HttpResponse> publishIfClaimed() {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        return unlessFound(
-                        backend.claim(
+        return replayOrElse(
+                        backend.claimKey(
                                 target.topic(), storedKey, request.messages().size(), timeout(), ended),
                         this::publishJournalled)
                 .whenComplete((response, failure) -> ended.complete(true));
     }
 
-    private CompletionStage<HttpResponse> unlessFound(
+    private CompletionStage<HttpResponse> replayOrElse(
             CompletionStage<List<Receipt>> earlier, Supplier<CompletionStage<HttpResponse>> otherwise) {
         return earlier.thenCompose(
-                        found -> found.isEmpty() ? CompletableFuture.completedStage(found) : confirmed(found))
+                        found -> found.isEmpty() ? CompletableFuture.completedStage(found) : awaitStoredCopies(found))
                 .exceptionally(failure -> {
-                    throw undecided(ErrorResponses.cause(failure));
+                    throw unconfirmedError(ErrorResponses.unwrap(failure));
                 })
                 .thenComposeAsync(
                         found -> found.isEmpty() ? otherwise.get() : replayed(response(found)),
@@ -156,7 +157,8 @@ final class KeyedPublication {
 
     private CompletionStage<HttpResponse> publishJournalled() {
         List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
-                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, storedKey + "." + index))
+                .mapToObj(index ->
+                        request.messages().get(index).withReservedHeader(KEY_HEADER_NAME, storedKey + "." + index))
                 .toList();
         if (journal.isEmpty()) {
             return publish.apply(tagged);
@@ -175,9 +177,9 @@ final class KeyedPublication {
                                 : null));
     }
 
-    private CompletionStage<HttpResponse> repeat(KeyJournal.Entry entry) {
+    private CompletionStage<HttpResponse> handleRepetition(KeyJournal.Entry entry) {
         if (!entry.fingerprint().equals(request.fingerprint())) {
-            throw IdempotencyKeys.reused();
+            throw IdempotencyKeys.keyReusedError();
         }
         // Messages with selected recipients cannot be looked up, because a replay on this node skips those for other
         // members.
@@ -185,7 +187,7 @@ final class KeyedPublication {
         String receipt = entry.receipt();
         // Do not trust the receipt of a message that was only sent, because the message may have been lost in the
         // restart.
-        if (receipt != null && (target.isConfirmed() || isSelective)) {
+        if (receipt != null && (target.wantsConfirmation() || isSelective)) {
             return replayed(Responses.of(
                     StatusCodes.OK, ContentTypes.APPLICATION_JSON, receipt.getBytes(StandardCharsets.UTF_8)));
         }
@@ -193,11 +195,12 @@ final class KeyedPublication {
             return replayed(PublishRoutes.unacknowledged(
                     "the node restarted before the first request with this key was acknowledged", 0));
         }
-        return unlessFound(find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::publishIfClaimed);
+        return replayOrElse(
+                findPublished(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::publishIfClaimed);
     }
 
     /** Replays the topic, and returns receipts for the messages that the first request with this key has published, in order. */
-    private CompletionStage<List<Receipt>> find(Instant since) {
+    private CompletionStage<List<Receipt>> findPublished(Instant since) {
         return backend.subscribe(target.topic(), ListenOptions.since(since))
                 .concatLazy(Source.lazySingle(() -> {
                     throw new IllegalStateException("the node is leaving its group");
@@ -213,14 +216,14 @@ final class KeyedPublication {
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
                         && message.publisher().node().equals(backend.nodeName())
-                        && message.headers().text(HEADER).orElse("").startsWith(storedKey + ".")
+                        && message.headers().text(KEY_HEADER_NAME).orElse("").startsWith(storedKey + ".")
                 ? Optional.of(new Receipt(
                         target.topic(), message.publisher(), message.number(), Ack.SENT, 0, List.of(), false))
                 : Optional.empty();
     }
 
     /** Waits until enough stores have synced the messages, because a replay does not show how many have. */
-    private CompletionStage<List<Receipt>> confirmed(List<Receipt> found) {
+    private CompletionStage<List<Receipt>> awaitStoredCopies(List<Receipt> found) {
         return target.durableCopies() == 0
                 ? CompletableFuture.completedStage(found)
                 : backend.awaitStored(
@@ -240,7 +243,7 @@ final class KeyedPublication {
                 : PublishRoutes.unacknowledged(published, found.size());
     }
 
-    private RefusedException undecided(Throwable cause) {
+    private RefusedException unconfirmedError(Throwable cause) {
         return new RefusedException(
                 StatusCodes.SERVICE_UNAVAILABLE,
                 "this request has published nothing, because the stores cannot confirm whether its Idempotency-Key has taken effect: "
@@ -255,6 +258,6 @@ final class KeyedPublication {
     }
 
     private static CompletionStage<HttpResponse> replayed(HttpResponse response) {
-        return CompletableFuture.completedStage(PublishRoutes.replayed(response));
+        return CompletableFuture.completedStage(PublishRoutes.markReplayed(response));
     }
 }

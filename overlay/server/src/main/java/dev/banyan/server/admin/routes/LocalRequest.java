@@ -28,7 +28,7 @@ final class LocalRequest extends ApiRequest {
     }
 
     @Override
-    boolean passes(Predicate<Caller> test) {
+    boolean callerSatisfies(Predicate<Caller> test) {
         return true;
     }
 

@@ -70,9 +70,9 @@ public final class MetricsServer implements AutoCloseable {
                 }
                 case "/health" -> {
                     Health health = await(backend.health());
-                    respond(exchange, health.ok() ? 200 : 503, "application/json", Responses.bytes(health));
+                    respond(exchange, health.ok() ? 200 : 503, "application/json", Responses.toJson(health));
                 }
-                case "/live" -> respond(exchange, 200, "application/json", Responses.bytes(await(backend.liveness())));
+                case "/live" -> respond(exchange, 200, "application/json", Responses.toJson(await(backend.liveness())));
                 default -> error(exchange, 404, "this port serves only GET /metrics, GET /health and GET /live");
             }
         } catch (CompletionException e) {
@@ -88,7 +88,7 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private static void error(HttpExchange exchange, int status, String text) throws IOException {
-        respond(exchange, status, "application/json", Responses.bytes(Map.of("error", text)));
+        respond(exchange, status, "application/json", Responses.toJson(Map.of("error", text)));
     }
 
     private static void respond(HttpExchange exchange, int status, String type, byte[] body) throws IOException {

@@ -2,7 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import static dev.banyan.server.admin.routes.Responses.notFound;
 import static dev.banyan.server.admin.routes.Responses.ok;
-import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 import static dev.banyan.server.admin.routes.Responses.respond;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
@@ -39,7 +39,7 @@ final class NodeRoutes {
 
     private NodeRoutes() {}
 
-    static Route probe(CompletionStage<Health> check) {
+    static Route healthResponse(CompletionStage<Health> check) {
         return respond(
                 check,
                 health -> Responses.json(health.ok() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, health));
@@ -87,21 +87,21 @@ final class NodeRoutes {
                             sites.get(member.name()),
                             versions.get(member.name()),
                             reachability.get(member.name())))
-                    .filter(member -> request.passes(caller -> isWithin(caller, member)))
+                    .filter(member -> request.callerSatisfies(caller -> isVisibleTo(caller, member)))
                     .toList();
             return ok(Map.of("members", members));
         });
     }
 
     /** Whether the caller's selector covers the member. Unknown labels fail, because they would match every negated condition. */
-    private static boolean isWithin(Caller caller, MemberLine member) {
-        return caller.limit().isEmpty() || (member.labelsKnown() && caller.reaches(member.labels()));
+    private static boolean isVisibleTo(Caller caller, MemberLine member) {
+        return caller.grantSelector().isEmpty() || (member.labelsKnown() && caller.includesMember(member.labels()));
     }
 
-    static Route why(LocalRequest request) {
+    static Route explainPosition(LocalRequest request) {
         return request.backend()
-                .why(request.name())
-                .map(Responses::report)
+                .explainParent(request.name())
+                .map(Responses::okWhenDone)
                 .orElseGet(() -> notFound("unknown member " + BadRequestException.quoted(request.name())
                         + "; 'banyan member list' or GET /v1/members lists the members"));
     }
@@ -113,7 +113,7 @@ final class NodeRoutes {
     static Route changeLimits(LocalRequest request) {
         AdminBackend backend = request.backend();
         LimitsRequest body = request.body(LimitsRequest.class);
-        UnaryOperator<NodeLimits> change = body.nodeChange();
+        UnaryOperator<NodeLimits> change = body.limitsUpdate();
         body.crossSiteBitsPerSecond().ifPresent(backend::crossSiteLimit);
         return ok(LimitsReport.of(backend.limits(change), backend.crossSiteLimit()));
     }
@@ -123,12 +123,13 @@ final class NodeRoutes {
     }
 
     static Route revoke(LocalRequest request) {
-        return report(request.backend().revoke(request.body(RevokeRequest.class).record()));
+        return okWhenDone(
+                request.backend().revoke(request.body(RevokeRequest.class).record()));
     }
 
     static Route reload(LocalRequest request) {
         request.requireEmptyBody();
-        return report(request.backend().reload());
+        return okWhenDone(request.backend().reload());
     }
 
     static Route leave(LocalRequest request) {

@@ -43,7 +43,7 @@ import scala.PartialFunction;
 /** Counts and limits the admin API's streams, which are its long-lived requests. Also reads uploads and WebSocket messages. */
 final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final String END = "{\"end\":true}";
+    private static final String END_MARKER = "{\"end\":true}";
 
     /** Maximum size of one message of an upload; several may be buffered while the disk is busy. */
     private static final int PART_BYTES_MAX = 1 << 20;
@@ -55,8 +55,8 @@ final class OpenStreams extends AllDirectives {
     private final Materializer materializer;
     private final Duration messageTimeout;
     private final int limit;
-    private final String refusal;
-    private final AtomicInteger open = new AtomicInteger();
+    private final String refusalSuffix;
+    private final AtomicInteger openCount = new AtomicInteger();
 
     /** When a stream was last requested or ended. */
     private volatile long lastChangeNanos = System.nanoTime() - LINGER.toNanos();
@@ -72,31 +72,32 @@ final class OpenStreams extends AllDirectives {
                 "streams (subscriptions, publishers, uploads and downloads) is reached; close one, or raise banyan.admin.stream-limit");
     }
 
-    /** Creates a separate limit, whose error message ends with {@code refusal}. */
-    OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusal) {
+    /** Creates a separate limit, whose error message ends with {@code refusalSuffix}. */
+    OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusalSuffix) {
         this.system = system;
         this.materializer = Materializer.matFromSystem(system);
         this.messageTimeout = settings.requestTimeout();
         this.limit = limit;
-        this.refusal = refusal;
+        this.refusalSuffix = refusalSuffix;
     }
 
     /** Returns the route that {@code stream} supplies, or responds with status 503 if the limit is reached. */
     Route ifBelowLimit(Supplier<Route> stream) {
         lastChangeNanos = System.nanoTime();
-        return open.get() < limit
+        return openCount.get() < limit
                 ? stream.get()
                 : complete(Responses.error(
-                                StatusCodes.SERVICE_UNAVAILABLE, "the limit of " + limit + " concurrent " + refusal)
+                                StatusCodes.SERVICE_UNAVAILABLE,
+                                "the limit of " + limit + " concurrent " + refusalSuffix)
                         .addHeader(Connection.create("close")));
     }
 
     /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
-        open.incrementAndGet();
+        openCount.incrementAndGet();
         end.whenComplete((done, failure) -> {
             lastChangeNanos = System.nanoTime();
-            open.decrementAndGet();
+            openCount.decrementAndGet();
         });
         return materialized;
     }
@@ -104,10 +105,10 @@ final class OpenStreams extends AllDirectives {
     /**
      * Emits the binary messages of a WebSocket until the end marker arrives or the connection closes.
      *
-     * @param checked applied to each message as it grows; throws if it is too large
+     * @param sizeCheck applied to each message as it grows; throws if it is too large
      */
-    Flow<Message, ByteString, NotUsed> messages(UnaryOperator<ByteString> checked) {
-        return incoming().map(Optional::of).via(values(checked));
+    Flow<Message, ByteString, NotUsed> messages(UnaryOperator<ByteString> sizeCheck) {
+        return incoming().map(Optional::of).via(payloads(sizeCheck));
     }
 
     /** Passes the body of the request through {@code upload}, and responds with the result. There is no time limit. */
@@ -131,10 +132,11 @@ final class OpenStreams extends AllDirectives {
         Flow<Message, Message, NotUsed> flow = incoming()
                 .map(Optional::of)
                 .concat(Source.single(Optional.<Message>empty()))
-                .via(values(OpenStreams::checkedPart))
+                .via(payloads(OpenStreams::checkedPart))
                 .via(upload)
-                .recover(OpenStreams.<Object>failed(UploadReport::error))
-                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
+                .recover(OpenStreams.<Object>failureAsLastElement(UploadReport::error))
+                .<Message>map(
+                        report -> TextMessage.create(new String(Responses.toJson(report), StandardCharsets.UTF_8)))
                 .watchTermination(this::counted);
         return ifBelowLimit(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
                 ? handleWebSocketMessagesForProtocol(flow, SessionKey.PROTOCOL)
@@ -151,18 +153,18 @@ final class OpenStreams extends AllDirectives {
 
     private Flow<Message, Message, NotUsed> incoming() {
         return Flow.<Message>create()
-                .watchTermination(this::track)
+                .watchTermination(this::trackWebSocket)
                 .via(new WebSocketDrain(materializer, messageTimeout));
     }
 
-    private Flow<Optional<Message>, ByteString, NotUsed> values(UnaryOperator<ByteString> checked) {
+    private Flow<Optional<Message>, ByteString, NotUsed> payloads(UnaryOperator<ByteString> sizeCheck) {
         return Flow.<Optional<Message>>create()
-                .mapAsync(1, message -> value(message, checked))
+                .mapAsync(1, message -> payloadOf(message, sizeCheck))
                 .takeWhile(Optional::isPresent)
                 .map(Optional::get);
     }
 
-    private <T> T track(T materialized, CompletionStage<Done> end) {
+    private <T> T trackWebSocket(T materialized, CompletionStage<Done> end) {
         CompletableFuture<Done> closed = end.toCompletableFuture();
         Object key = new Object();
         openWebSockets.put(key, closed);
@@ -172,7 +174,7 @@ final class OpenStreams extends AllDirectives {
 
     /** Completes when no stream is open and the last one has had time to flush, or soon after the timeout. */
     CompletableFuture<Done> drained(Duration timeout) {
-        boolean isQuiet = open.get() == 0 && System.nanoTime() - lastChangeNanos >= LINGER.toNanos();
+        boolean isQuiet = openCount.get() == 0 && System.nanoTime() - lastChangeNanos >= LINGER.toNanos();
         if (isQuiet || timeout.compareTo(Duration.ZERO) <= 0) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
@@ -192,36 +194,38 @@ final class OpenStreams extends AllDirectives {
      *
      * @param next empty if the connection has closed
      */
-    private CompletionStage<Optional<ByteString>> value(Optional<Message> next, UnaryOperator<ByteString> checked) {
+    private CompletionStage<Optional<ByteString>> payloadOf(
+            Optional<Message> next, UnaryOperator<ByteString> sizeCheck) {
         Message message = next.orElseThrow(() -> new BadRequestException(
-                "the upload is incomplete: the connection closed before the text message " + END));
+                "the upload is incomplete: the connection closed before the text message " + END_MARKER));
         if (message.isText()) {
             TextMessage text = message.asTextMessage();
-            if (text.isStrict() && text.getStrictText().equals(END)) {
+            if (text.isStrict() && text.getStrictText().equals(END_MARKER)) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             WebSocketDrain.drop(message, materializer);
-            throw new BadRequestException("unexpected text message; send binary messages, followed by the text " + END);
+            throw new BadRequestException(
+                    "unexpected text message; send binary messages, followed by the text " + END_MARKER);
         }
         BinaryMessage binary = message.asBinaryMessage();
         if (binary.isStrict()) {
-            return CompletableFuture.completedFuture(Optional.of(checked.apply(binary.getStrictData())));
+            return CompletableFuture.completedFuture(Optional.of(sizeCheck.apply(binary.getStrictData())));
         }
         return binary.getStreamedData()
                 .completionTimeout(messageTimeout)
-                .runFold(ByteString.emptyByteString(), (parts, more) -> checked.apply(parts.concat(more)), system)
+                .runFold(ByteString.emptyByteString(), (parts, more) -> sizeCheck.apply(parts.concat(more)), system)
                 .thenApply(Optional::of);
     }
 
     /** For {@code recover}: turns a failure into the last element of a stream. */
-    static <T> PartialFunction<Throwable, T> failed(Function<String, T> report) {
+    static <T> PartialFunction<Throwable, T> failureAsLastElement(Function<String, T> report) {
         return new PFBuilder<Throwable, T>()
-                .matchAny(failure -> report.apply(describe(failure)))
+                .matchAny(failure -> report.apply(messageForClient(failure)))
                 .build();
     }
 
-    static String describe(Throwable failure) {
-        Throwable cause = ErrorResponses.cause(failure);
+    static String messageForClient(Throwable failure) {
+        Throwable cause = ErrorResponses.unwrap(failure);
         if (cause instanceof OverlayException
                 || cause instanceof BadRequestException
                 || cause instanceof ForbiddenException

@@ -39,15 +39,15 @@ abstract class PortRoutes extends AllDirectives {
     }
 
     /** Returns the complete route, which turns all rejections and exceptions into responses. */
-    abstract Route sealed();
+    abstract Route sealedRoute();
 
     /** Adapts a response to its client, for example with CORS headers. Also called for the responses that the server creates while it stops. */
-    HttpResponse finished(HttpRequest request, HttpResponse response) {
+    HttpResponse adaptResponse(HttpRequest request, HttpResponse response) {
         return response;
     }
 
     /** Returns the byte flow of a new connection. A subclass may wrap the flow, so that it can abort the connection. */
-    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
+    Flow<ByteString, ByteString, NotUsed> connectionFlow(Tcp.IncomingConnection connection) {
         return connection.flow();
     }
 

@@ -37,7 +37,7 @@ record PostedMessage(ByteString value, Headers headers) {
     /** Parses the body as a {@link BatchRequest}. The message headers of the request apply to each message. */
     static List<PostedMessage> batch(HttpRequest request, ByteString body) {
         List<BatchRequest.Entry> entries =
-                RequestReader.read(body.toArray(), BatchRequest.class).entries();
+                RequestReader.read(body.toArray(), BatchRequest.class).checkedMessages();
         Headers common = headersWithTrace(request);
         List<PostedMessage> messages = new ArrayList<>();
         for (BatchRequest.Entry entry : entries) {
@@ -54,17 +54,17 @@ record PostedMessage(ByteString value, Headers headers) {
     /** Adds the trace context of the request, unless it is invalid or the sender has given the message one. */
     private static Headers headersWithTrace(HttpRequest request) {
         Headers given = headersOf(request);
-        String parent = joined(request, TRACE_PARENT);
+        String parent = joinedHeader(request, TRACE_PARENT);
         if (given.names().contains(TRACE_PARENT)
                 || !VALID_TRACE_PARENT.matcher(parent).matches()) {
             return given;
         }
         Headers headers = with(given, TRACE_PARENT, parent);
-        String state = joined(request, TRACE_STATE);
+        String state = joinedHeader(request, TRACE_STATE);
         return state.isEmpty() || given.names().contains(TRACE_STATE) ? headers : with(headers, TRACE_STATE, state);
     }
 
-    private static String joined(HttpRequest request, String name) {
+    private static String joinedHeader(HttpRequest request, String name) {
         return StreamSupport.stream(request.getHeaders().spliterator(), false)
                 .filter(header -> header.is(name))
                 .map(HttpHeader::value)
@@ -97,13 +97,13 @@ record PostedMessage(ByteString value, Headers headers) {
         if (name.chars().anyMatch(Character::isISOControl)) {
             throw new BadRequestException("the name of a header must not contain control characters");
         }
-        if (name.equals(KeyedPublication.HEADER)) {
+        if (name.equals(KeyedPublication.KEY_HEADER_NAME)) {
             throw new BadRequestException("the header '" + name + "' is reserved; send an Idempotency-Key instead");
         }
         return withUnchecked(headers, name, value);
     }
 
-    PostedMessage withOwnHeader(String name, String text) {
+    PostedMessage withReservedHeader(String name, String text) {
         return new PostedMessage(value, withUnchecked(headers, name, text));
     }
 

@@ -63,14 +63,14 @@ final class PublishQueue {
     synchronized CompletionStage<Outcome> add(TopicAccess sender, List<PostedMessage> messages) {
         Batch batch = new Batch(sender, messages);
         waiting.add(batch);
-        pump();
+        publishWhileRoom();
         return batch.outcome;
     }
 
-    private void pump() {
+    private void publishWhileRoom() {
         while (!waiting.isEmpty()) {
             Batch batch = waiting.element();
-            Optional<RefusedException> refusal = batch.sender.refusal();
+            Optional<RefusedException> refusal = batch.sender.revocationError();
             if (refusal.isPresent() && batch.receipts.isEmpty()) {
                 waiting.remove();
                 callbacks.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
@@ -87,25 +87,26 @@ final class PublishQueue {
             if (batch.receipts.size() == batch.messages.size() || receipt.isCompletedExceptionally()) {
                 finish(waiting.remove(), Optional.empty());
             }
-            var unused = receipt.whenCompleteAsync((acknowledged, failure) -> settled(bytes, failure), callbacks);
+            var unused =
+                    receipt.whenCompleteAsync((acknowledged, failure) -> onReceiptOrFailure(bytes, failure), callbacks);
         }
     }
 
     /** A failure ends the waiting batches too, which would otherwise time out one after the other. */
-    private synchronized void settled(int bytes, @Nullable Throwable failure) {
+    private synchronized void onReceiptOrFailure(int bytes, @Nullable Throwable failure) {
         unacknowledgedBytes -= bytes;
         while (failure != null && !waiting.isEmpty()) {
             Batch batch = waiting.remove();
             if (batch.receipts.isEmpty()) {
                 OverlayException refusal =
                         new OverlayException("nothing was published, because an earlier request failed: "
-                                + ErrorResponses.cause(failure).getMessage());
+                                + ErrorResponses.unwrap(failure).getMessage());
                 callbacks.execute(() -> batch.outcome.completeExceptionally(refusal));
             } else {
                 finish(batch, Optional.of(failure));
             }
         }
-        pump();
+        publishWhileRoom();
     }
 
     private void finish(Batch batch, Optional<Throwable> aborted) {
@@ -116,7 +117,7 @@ final class PublishQueue {
                                         .takeWhile(receipt -> !receipt.isCompletedExceptionally())
                                         .map(CompletableFuture::join)
                                         .toList(),
-                                Optional.ofNullable(failure).or(() -> aborted).map(ErrorResponses::cause))),
+                                Optional.ofNullable(failure).or(() -> aborted).map(ErrorResponses::unwrap))),
                         callbacks);
     }
 }

@@ -44,7 +44,7 @@ final class PublishRoutes extends AllDirectives {
     private static final long BODY_BYTES_MAX = 64L << 20;
 
     private static final int KEY_LENGTH_MAX = 255;
-    private static final String REPLAYED = "Idempotent-Replayed";
+    private static final String REPLAYED_HEADER = "Idempotent-Replayed";
 
     /** Maximum number of acknowledgements that are batched into one message. */
     private static final int RECEIPTS_MAX = 256;
@@ -87,7 +87,7 @@ final class PublishRoutes extends AllDirectives {
                     .thenCompose(entity -> entity.withSizeLimit(max)
                             .toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
                     .exceptionallyCompose(failure -> CompletableFuture.failedStage(
-                            ErrorResponses.cause(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
+                            ErrorResponses.unwrap(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
                     .thenComposeAsync(
                             body -> publishOnce(request, access, target, batch, body.getData()),
                             system.executionContext())
@@ -103,7 +103,7 @@ final class PublishRoutes extends AllDirectives {
             throw tooLarge();
         }
         Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> gateway.publishers
-                .publish(access, target, withinLimit(outgoing))
+                .publish(access, target, requireWithinLimit(outgoing))
                 .thenApply(outcome -> response(outcome, target));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
         if (key == null) {
@@ -121,7 +121,7 @@ final class PublishRoutes extends AllDirectives {
         KeyedPublication publication = new KeyedPublication(system, backend, gateway.journal, keyed, publish);
         Instant began = Instant.now();
         return gateway.keys
-                .once(
+                .executeOnce(
                         access,
                         key,
                         fingerprint,
@@ -134,21 +134,21 @@ final class PublishRoutes extends AllDirectives {
 
     private static String digest(List<Object> fields, ByteString body) {
         MessageDigest digest = Sha256.create();
-        digest.update(Responses.bytes(fields));
+        digest.update(Responses.toJson(fields));
         body.getByteBuffers().forEach(digest::update);
         return Base64.getEncoder().encodeToString(digest.digest());
     }
 
     /** Checks the sizes again, because the idempotency header that the node adds counts towards the size of a message. */
-    private List<PostedMessage> withinLimit(List<PostedMessage> messages) {
+    private List<PostedMessage> requireWithinLimit(List<PostedMessage> messages) {
         if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
             throw tooLarge();
         }
         return messages;
     }
 
-    static HttpResponse replayed(HttpResponse first) {
-        return first.removeHeader(REPLAYED).addHeader(RawHeader.create(REPLAYED, "true"));
+    static HttpResponse markReplayed(HttpResponse first) {
+        return first.removeHeader(REPLAYED_HEADER).addHeader(RawHeader.create(REPLAYED_HEADER, "true"));
     }
 
     /** The response to a request whose first {@code acknowledged} messages have succeeded, while the others may or may not arrive. */
@@ -189,7 +189,7 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Publishes each binary message of a WebSocket until the end marker. */
-    Route socket(LocalRequest request) {
+    Route publishOverSocket(LocalRequest request) {
         PublishTarget target = PublishTarget.of(request.variable("topic"), request.query());
         request.topicAccess().checkPublish(target.topic(), backend);
         Flow<byte[], Receipt, NotUsed> publisher =
@@ -203,12 +203,13 @@ final class PublishRoutes extends AllDirectives {
                     return receipt;
                 })
                 .via(
-                        target.isConfirmed()
+                        target.wantsConfirmation()
                                 ? reports(target.copies())
                                 : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
                 .concatLazy(Source.lazySingle(() -> PublishReport.published(published.get())))
-                .recover(OpenStreams.failed(PublishReport::error))
-                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
+                .recover(OpenStreams.failureAsLastElement(PublishReport::error))
+                .<Message>map(
+                        report -> TextMessage.create(new String(Responses.toJson(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
         return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
     }

@@ -25,8 +25,8 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
     static PublishTarget of(String topic, QueryParameters query) {
         String ack = query.choice("ack", "sent", "all", "stored");
         boolean stored = ack.equals("stored");
-        int minMembers = query.positive("minMembers").orElse(0);
-        int copies = query.positive("copies").orElse(stored ? 1 : 0);
+        int minMembers = query.positiveInt("minMembers").orElse(0);
+        int copies = query.positiveInt("copies").orElse(stored ? 1 : 0);
         if (copies > 0 && !stored) {
             throw new BadRequestException("the parameter 'copies' requires ack=stored");
         }
@@ -68,7 +68,7 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
     }
 
     /** Whether the client has asked for more than the default acknowledgement. */
-    boolean isConfirmed() {
+    boolean wantsConfirmation() {
         return copies > 0 || awaitsMembers();
     }
 

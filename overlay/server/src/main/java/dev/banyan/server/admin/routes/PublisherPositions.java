@@ -27,7 +27,7 @@ final class PublisherPositions {
     private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
 
     /** The cursor is encoded as an entry whose node name has this prefix, which no real name has. Nodes of 0.2.0 preserve such an entry. */
-    private static final String CURSOR = "\0";
+    private static final String CURSOR_PREFIX = "\0";
 
     private record Incarnation(String node, long number) {}
 
@@ -57,17 +57,17 @@ final class PublisherPositions {
         return ranges.stream()
                 .filter(PublisherPositions::isCursor)
                 .findFirst()
-                .map(range -> range.owner().node().substring(CURSOR.length()));
+                .map(range -> range.owner().node().substring(CURSOR_PREFIX.length()));
     }
 
     /** Sets the cursor, and makes it the most recently changed entry. */
     void cursor(String cursor) {
         ranges.removeIf(PublisherPositions::isCursor);
-        ranges.add(0, new Range(new Incarnation(CURSOR + cursor, 0), 0, 0, 1));
+        ranges.add(0, new Range(new Incarnation(CURSOR_PREFIX + cursor, 0), 0, 0, 1));
     }
 
     private static boolean isCursor(Range range) {
-        return range.owner().node().startsWith(CURSOR);
+        return range.owner().node().startsWith(CURSOR_PREFIX);
     }
 
     boolean isOpen(PublisherId publisher) {
@@ -105,7 +105,7 @@ final class PublisherPositions {
     }
 
     /** Returns the argument for {@link dev.banyan.overlay.ListenOptions#after}. */
-    Map<PublisherId, Long> processed() {
+    Map<PublisherId, Long> toResumePositions() {
         Map<PublisherId, Long> processed = new HashMap<>();
         for (Range range : ranges) {
             if (isCursor(range)) {
@@ -131,8 +131,8 @@ final class PublisherPositions {
         for (int i = 0; i < ranges.size(); i++) {
             Range range = ranges.get(i);
             int further = range.last() - range.first();
-            String entry = "~" + digits(range.first()) + "." + digits(further) + "." + digits(range.position()) + "."
-                    + reference(range.owner(), owners);
+            String entry = "~" + toBase36(range.first()) + "." + toBase36(further) + "." + toBase36(range.position())
+                    + "." + encodeOwner(range.owner(), owners);
             publishers += further + 1;
             if (text.length() + entry.length() > LENGTH_MAX || publishers > PUBLISHERS_MAX) {
                 ranges.subList(i, ranges.size()).clear();
@@ -144,13 +144,13 @@ final class PublisherPositions {
         return (incomplete ? "1" : "0") + text;
     }
 
-    private static String reference(Incarnation owner, List<Incarnation> known) {
+    private static String encodeOwner(Incarnation owner, List<Incarnation> known) {
         int index = known.indexOf(owner);
         if (index >= 0) {
-            return digits(index);
+            return toBase36(index);
         }
         known.add(owner);
-        return digits(owner.number()) + "."
+        return toBase36(owner.number()) + "."
                 + Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(owner.node().getBytes(StandardCharsets.UTF_8));
@@ -182,7 +182,7 @@ final class PublisherPositions {
         return positions;
     }
 
-    static String digits(long number) {
+    static String toBase36(long number) {
         return Long.toString(number, RADIX);
     }
 

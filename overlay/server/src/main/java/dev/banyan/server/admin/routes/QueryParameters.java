@@ -47,7 +47,7 @@ record QueryParameters(Map<String, List<String>> values) {
                 .orElse(known[0]);
     }
 
-    Optional<Integer> positive(String name) {
+    Optional<Integer> positiveInt(String name) {
         return parsed(
                 name,
                 "a positive number",

@@ -51,7 +51,7 @@ final class QuestionRoutes extends AllDirectives {
     private final Duration keepAlive;
     private final Duration overdueAfter;
 
-    private final Map<String, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<byte[]>> pendingById = new ConcurrentHashMap<>();
 
     /** Ends the streams of questions normally when the node leaves. */
     private final SharedKillSwitch left = KillSwitches.shared("questions");
@@ -62,7 +62,7 @@ final class QuestionRoutes extends AllDirectives {
         this.streams = streams;
         this.keepAlive = HttpSettings.keepAlive(settings);
         this.overdueAfter = settings.requestTimeout();
-        backend.left().thenRun(left::shutdown);
+        backend.whenLeft().thenRun(left::shutdown);
     }
 
     /** Sends a query. The result is the only non-empty line of the response. */
@@ -75,13 +75,13 @@ final class QuestionRoutes extends AllDirectives {
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
-                    .recover(OpenStreams.failed(AnswersReport::error));
+                    .recover(OpenStreams.failureAsLastElement(AnswersReport::error));
             return complete(Responses.lines(line, keepAlive));
         });
     }
 
     /** Registers the client as the responder for the topic until it disconnects. */
-    Route questions(String topic, QueryParameters parameters) {
+    Route registerResponder(String topic, QueryParameters parameters) {
         Optional<List<String>> from = parameters.list(FROM);
         return streams.ifBelowLimit(() -> {
             var running = Source.<QuestionLine>queue(WAITING_MAX)
@@ -95,7 +95,7 @@ final class QuestionRoutes extends AllDirectives {
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
-            running.first().second().whenComplete((done, failure) -> end(answering, responderQueries));
+            running.first().second().whenComplete((done, failure) -> stopResponder(answering, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     running.second().via(left.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
@@ -116,10 +116,10 @@ final class QuestionRoutes extends AllDirectives {
                     .ifPresent(oldest -> failAtLimit(oldest.answer()));
         }
         responderQueries.put(id, new Pending(answer, nowNanos));
-        open.put(id, answer);
+        pendingById.put(id, answer);
         answer.whenComplete((value, failure) -> {
             responderQueries.remove(id);
-            open.remove(id);
+            pendingById.remove(id);
         });
         boolean isAccepted = responderQueries.size() <= WAITING_MAX
                 && to.offer(QuestionLine.of(id, question)).isEnqueued();
@@ -133,7 +133,7 @@ final class QuestionRoutes extends AllDirectives {
         answer.completeExceptionally(new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
     }
 
-    private static void end(AutoCloseable answering, Map<String, Pending> responderQueries) {
+    private static void stopResponder(AutoCloseable answering, Map<String, Pending> responderQueries) {
         try {
             answering.close();
         } catch (Exception e) {
@@ -148,7 +148,7 @@ final class QuestionRoutes extends AllDirectives {
     /** Completes a pending query. */
     Route answer(LocalRequest request) {
         AnswerRequest body = request.body(AnswerRequest.class);
-        CompletableFuture<byte[]> waiting = open.get(body.id());
+        CompletableFuture<byte[]> waiting = pendingById.get(body.id());
         if (waiting == null) {
             return notFound("no pending query has the ID " + BadRequestException.quoted(body.id()));
         }

@@ -27,7 +27,7 @@ final class Reconnection {
     private static final int RETRY_MILLIS = 1000;
 
     /** How long the node rejects a client whose {@code Last-Event-ID} is that of a refusal. */
-    static final Duration REFUSAL = Duration.ofMinutes(1);
+    static final Duration REFUSAL_DURATION = Duration.ofMinutes(1);
 
     private static final Pattern REFUSED_ID = Pattern.compile("refused\\.([0-9]{1,12})");
     private static final String REPLACED_ID = "replaced";
@@ -53,7 +53,7 @@ final class Reconnection {
     }
 
     /** Turns a temporary failure into a stream with only an error event, if the client would otherwise give up. */
-    static HttpResponse retriable(HttpRequest request, HttpResponse response) {
+    static HttpResponse asRetriableEvent(HttpRequest request, HttpResponse response) {
         if (response.status().intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()
                 || !isEventSource(request)
                 || !request.getUri().getPathString().endsWith("/messages")
@@ -62,7 +62,7 @@ final class Reconnection {
         }
         ByteString body = retryField()
                 .concat(ByteString.fromString("data: "))
-                .concat(Responses.line(TopicLine.error(Responses.errorIn(json.getData()))))
+                .concat(Responses.line(TopicLine.error(Responses.errorMessageIn(json.getData()))))
                 .concat(ByteString.fromString("\n"));
         return response.withStatus(StatusCodes.OK).withEntity(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body);
     }
@@ -79,7 +79,7 @@ final class Reconnection {
         if (!refused.matches()) {
             return id;
         }
-        if (Math.abs(now.getEpochSecond() - Long.parseLong(refused.group(1))) < REFUSAL.toSeconds()) {
+        if (Math.abs(now.getEpochSecond() - Long.parseLong(refused.group(1))) < REFUSAL_DURATION.toSeconds()) {
             throw new OverlayException("this subscription was refused, and its last event says why;"
                     + " correct that, and subscribe without Last-Event-ID");
         }
@@ -94,7 +94,7 @@ final class Reconnection {
     }
 
     /** Returns the ID that marks a refusal, replacement or restoration, if any. A refusal comes first, so it overwrites no position. */
-    static Optional<String> idOf(TopicLine line, boolean wasReplaced, Instant now) {
+    static Optional<String> markerIdOf(TopicLine line, boolean wasReplaced, Instant now) {
         if (TopicLine.REFUSED.equals(line.cause())) {
             return Optional.of("refused." + now.getEpochSecond());
         }

@@ -32,20 +32,20 @@ final class RemoteConnections {
         this.system = system;
     }
 
-    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection incoming) {
+    Flow<ByteString, ByteString, NotUsed> abortableFlow(Tcp.IncomingConnection incoming) {
         Connection connection = new Connection();
         open.put(incoming.remoteAddress(), connection);
         return incoming.flow().via(connection.abort.flow()).watchTermination((value, ended) -> {
             ended.whenComplete((done, failure) -> {
                 open.remove(incoming.remoteAddress(), connection);
-                connection.closed();
+                connection.onClosed();
             });
             return value;
         });
     }
 
     /** Records the caller of a connection's latest request, whose credentials are then checked periodically. */
-    void authenticated(InetSocketAddress peer, Caller caller) {
+    void onAuthenticated(InetSocketAddress peer, Caller caller) {
         Connection connection = open.get(peer);
         if (connection != null) {
             connection.watch(caller);
@@ -71,13 +71,13 @@ final class RemoteConnections {
 
         private void abortIfInvalid(Caller caller) {
             try {
-                authenticator.confirm(caller);
+                authenticator.revalidate(caller);
             } catch (UnauthenticatedException | UncheckedIOException e) {
                 abort.abort(e);
             }
         }
 
-        synchronized void closed() {
+        synchronized void onClosed() {
             isClosed = true;
             cancel();
         }

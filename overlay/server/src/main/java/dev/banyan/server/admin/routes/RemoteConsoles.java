@@ -2,7 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.admin.console.ConsoleSessions;
-import dev.banyan.server.admin.console.ConsoleSessions.Proof;
+import dev.banyan.server.admin.console.ConsoleSessions.Credentials;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.console.SessionKey;
 import java.util.Collections;
@@ -52,7 +52,7 @@ final class RemoteConsoles {
     /** Exchanges a login code for a session; returns empty if the code is unknown, used or too old. */
     synchronized Optional<Login> open(String code) {
         for (Map.Entry<Caller, ConsoleSessions> entry : byCaller.entrySet()) {
-            Optional<Proof> proof = entry.getValue().open(code).map(ConsoleSessions.Opened::proof);
+            Optional<Credentials> proof = entry.getValue().open(code).map(ConsoleSessions.NewSession::proof);
             if (proof.isPresent()) {
                 HttpCookie cookie = HttpCookie.create(cookieName, proof.get().cookie())
                         .withPath("/")
@@ -79,13 +79,13 @@ final class RemoteConsoles {
         proof(request).ifPresent(proof -> byCaller.values().forEach(sessions -> sessions.end(proof)));
     }
 
-    private Optional<Proof> proof(HttpRequest request) {
+    private Optional<Credentials> proof(HttpRequest request) {
         return SessionKey.key(request)
                 .flatMap(key -> request.getHeader(Cookie.class).stream()
                         .flatMap(header ->
                                 StreamSupport.stream(header.getCookies().spliterator(), false))
                         .filter(cookie -> cookie.name().equals(cookieName))
-                        .map(cookie -> new Proof(cookie.value(), key))
+                        .map(cookie -> new Credentials(cookie.value(), key))
                         .findFirst());
     }
 }

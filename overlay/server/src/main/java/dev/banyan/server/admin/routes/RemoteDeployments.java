@@ -34,7 +34,8 @@ final class RemoteDeployments {
                         all.stream()
                                 .filter(status -> caller.can(Verb.READ, status.plainName())
                                         && caller.hasEnvironment(status.environment())
-                                        && caller.covers(status.generation().selector()))
+                                        && caller.coversSelector(
+                                                status.generation().selector()))
                                 .map(DeploymentReport::of)
                                 .toList())));
     }
@@ -49,7 +50,7 @@ final class RemoteDeployments {
                 DeploymentRoutes.status(view, request).thenCompose(found -> {
                     caller.requireEnvironment(found.environment());
                     caller.requireCovered(name, found.generation().selector());
-                    return DeploymentRoutes.detailed(view, found);
+                    return DeploymentRoutes.detailedReport(view, found);
                 }),
                 Responses::ok);
     }
@@ -66,20 +67,20 @@ final class RemoteDeployments {
             request.caller().requireCovered(name, history.get(0).selector());
         }
         return history.stream()
-                .filter(generation -> request.caller().covers(generation.selector()))
+                .filter(generation -> request.caller().coversSelector(generation.selector()))
                 .toList();
     }
 
     static Route environments(RemoteRequest request) {
         String name = request.name();
-        List<String> own = ownEnvironments(request);
+        List<String> own = grantedEnvironments(request);
         boolean isDeployed = own.stream()
                 .anyMatch(
                         one -> request.backend().deployments().environment(one).isDeployed(name));
         return ok(new DeploymentEnvironments(name, isDeployed, own));
     }
 
-    private static List<String> ownEnvironments(RemoteRequest request) {
+    private static List<String> grantedEnvironments(RemoteRequest request) {
         return request.backend().deployments().environments(request.name()).stream()
                 .filter(request.caller()::hasEnvironment)
                 .toList();
@@ -90,7 +91,7 @@ final class RemoteDeployments {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
             return DeploymentRoutes.view(request);
         }
-        List<String> own = ownEnvironments(request);
+        List<String> own = grantedEnvironments(request);
         if (own.size() == 1) {
             return request.backend().deployments().environment(own.get(0));
         }
@@ -122,7 +123,7 @@ final class RemoteDeployments {
     }
 
     /** Requires the grant to include the source environment of a promotion, and any images that the promotion names. */
-    static void requireSource(RemoteRequest request) {
+    static void requirePromotionSource(RemoteRequest request) {
         PromoteRequest promotion = request.body(PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());
         request.caller().requireImages(promotion.options());
@@ -135,16 +136,16 @@ final class RemoteDeployments {
     private static void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
         String name = request.name();
         Deployments source = DeploymentRoutes.view(request, promotion.from());
-        if (request.caller().limit().isEmpty() || !source.isDeployed(name)) {
+        if (request.caller().grantSelector().isEmpty() || !source.isDeployed(name)) {
             return;
         }
         List<DeploymentGeneration> history = source.history(name);
-        boolean isCovered = request.caller().covers(history.get(0).selector())
+        boolean isCovered = request.caller().coversSelector(history.get(0).selector())
                 && promotion.version().stream()
                         .map(digits -> digits.strip().toLowerCase(Locale.ROOT))
                         .allMatch(digits -> history.stream()
                                 .filter(generation -> generation.version().startsWith(digits))
-                                .anyMatch(generation -> request.caller().covers(generation.selector())));
+                                .anyMatch(generation -> request.caller().coversSelector(generation.selector())));
         if (!isCovered) {
             throw new ForbiddenException(
                     "the grant '" + request.caller().grant().name()

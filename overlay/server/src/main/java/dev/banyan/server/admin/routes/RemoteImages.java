@@ -21,16 +21,16 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class RemoteImages {
     private RemoteImages() {}
 
-    static boolean isWithin(Caller caller, ImageLine image) {
-        return caller.can(Verb.READ, image.repository()) && caller.covers(image.selector());
+    static boolean isVisibleTo(Caller caller, ImageLine image) {
+        return caller.can(Verb.READ, image.repository()) && caller.coversSelector(image.selector());
     }
 
     /** Requires the grant to cover the push in the path. Refuses an unknown push in the same way as one outside the grant. */
-    static void requireOwnPush(RemoteRequest request) {
+    static void requireVisiblePush(RemoteRequest request) {
         List<ImageLine> images = request.backend().images().list().stream()
                 .filter(image -> image.push().equals(request.variable("push")))
                 .toList();
-        if (images.isEmpty() || !images.stream().allMatch(image -> isWithin(request.caller(), image))) {
+        if (images.isEmpty() || !images.stream().allMatch(image -> isVisibleTo(request.caller(), image))) {
             throw new ForbiddenException("the push is unknown to this grant, or another command has repeated or"
                     + " removed it; see 'banyan image list'");
         }
@@ -50,7 +50,7 @@ final class RemoteImages {
     static Route push(RemoteRequest request) {
         ImageRequest given = ImageRoutes.options(request.query());
         String selector = request.caller()
-                .bound(request.query().selector())
+                .restrict(request.query().selector())
                 .map(Selector::toString)
                 .orElse("");
         Function<InputStream, PushReport> push = archive -> request.backend()
@@ -59,10 +59,10 @@ final class RemoteImages {
                         archive,
                         request.gateway().settings().uploadBytesMax(),
                         List.of(),
-                        given.selector().isEmpty() && !given.allMembers() ? given : given.targeting(selector),
+                        given.selector().isEmpty() && !given.allMembers() ? given : given.withSelector(selector),
                         request.caller().grant().permissions().selector(),
                         repository -> request.require(Verb.PUSH, repository));
-        return ImageRoutes.socket(request, RemoteWork.supervised(request, ImageRoutes.pushing(request, push)));
+        return ImageRoutes.pushOverSocket(request, RemoteWork.supervised(request, ImageRoutes.pushFlow(request, push)));
     }
 
     /** Refuses a removal that would be partial, because it names pushes outside the grant too. */
@@ -80,7 +80,7 @@ final class RemoteImages {
 
     static Route remove(RemoteRequest request) {
         return ImageRoutes.remove(
-                request, request.caller().grant().permissions().selector(), request::resultFrom);
+                request, request.caller().grant().permissions().selector(), request::auditResultOf);
     }
 
     private static PushedName name(String image) {

@@ -49,13 +49,13 @@ final class RemoteLogins {
                 .authenticator
                 .openSession(given.grant(), given.jwt())
                 .thenApply(session -> {
-                    request.loggedIn(session.caller());
+                    request.setCaller(session.caller());
                     return Responses.json(
                             StatusCodes.OK,
                             new SessionStarted(session.token(), session.caller().expiresMillis()));
                 })
                 .exceptionallyCompose(
-                        failure -> ErrorResponses.cause(failure) instanceof IssuerUnavailableException down
+                        failure -> ErrorResponses.unwrap(failure) instanceof IssuerUnavailableException down
                                 ? CompletableFuture.completedStage(Responses.error(
                                         StatusCodes.SERVICE_UNAVAILABLE, String.valueOf(down.getMessage())))
                                 : CompletableFuture.failedStage(failure));
@@ -63,7 +63,7 @@ final class RemoteLogins {
         return withoutRequestTimeout(() -> completeWithFuture(response));
     }
 
-    static Route page(RemoteRequest request) {
+    static Route indexPage(RemoteRequest request) {
         return ConsoleRoutes.FILES.file("index.html");
     }
 
@@ -85,7 +85,7 @@ final class RemoteLogins {
                 .open(request.body(ConsoleLoginRequest.class).code())
                 .orElseThrow(() -> new UnauthenticatedException(
                         null, "this login URL was already used or has expired; run 'banyan console' for a new one"));
-        request.loggedIn(request.gateway().authenticator.confirm(login.caller()));
+        request.setCaller(request.gateway().authenticator.revalidate(login.caller()));
         return complete(Responses.json(StatusCodes.OK, new ConsoleStarted(GrantReport.of(login.caller()), login.key()))
                 .addHeader(SetCookie.create(login.cookie())));
     }

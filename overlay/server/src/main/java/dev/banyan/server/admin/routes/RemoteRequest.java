@@ -58,7 +58,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     @Override
-    boolean passes(Predicate<Caller> test) {
+    boolean callerSatisfies(Predicate<Caller> test) {
         return test.test(caller());
     }
 
@@ -67,7 +67,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /** Attributes the request to an authenticated client. On a route that needs no credentials, the handler calls this. */
-    void loggedIn(Caller known) {
+    void setCaller(Caller known) {
         caller = known;
     }
 
@@ -95,9 +95,9 @@ final class RemoteRequest extends ApiRequest {
     /**
      * Returns the client for {@link Deployments#onBehalfOf}. Throws if the request's {@code Idempotency-Key} has been used with another body.
      *
-     * @param meaning maps the body to a text that is the same for all repetitions of the request
+     * @param canonicalBody maps the body to a text that is the same for all repetitions of the request
      */
-    Requester requester(UnaryOperator<String> meaning) {
+    Requester requester(UnaryOperator<String> canonicalBody) {
         Caller client = caller();
         String key = header("Idempotency-Key")
                 .filter(given -> !given.isEmpty())
@@ -111,13 +111,13 @@ final class RemoteRequest extends ApiRequest {
                                         environment(),
                                         given),
                                 body(),
-                                () -> meaning.apply(new String(body(), StandardCharsets.UTF_8))))
+                                () -> canonicalBody.apply(new String(body(), StandardCharsets.UTF_8))))
                 .orElse("");
-        return new Requester(client.subject(), client.job(), key, client.limit());
+        return new Requester(client.subject(), client.job(), key, client.grantSelector());
     }
 
     /** Audits the result of this stage instead of the response, for work that continues after the status is sent. WebSocket handlers must call this. */
-    void resultFrom(CompletionStage<?> work) {
+    void auditResultOf(CompletionStage<?> work) {
         synchronized (this) {
             hasLaterResult = true;
         }
@@ -128,7 +128,7 @@ final class RemoteRequest extends ApiRequest {
             if (failure == null) {
                 record(AuditEntry.OK, summary(result));
             } else {
-                failed(ErrorResponses.cause(failure));
+                auditFailure(ErrorResponses.unwrap(failure));
             }
         });
     }
@@ -153,13 +153,13 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /** Lets the caller's grant follow and cancel a transfer that this request has started. */
-    SendReport owned(SendReport transfer) {
+    SendReport registerOwner(SendReport transfer) {
         gateway().transfers.add(caller(), transfer.id());
         return transfer;
     }
 
     /** Audits a failure before it is converted to a response, which has less detail. */
-    void failed(Throwable cause) {
+    void auditFailure(Throwable cause) {
         if (cause instanceof UnauthenticatedException unknown && caller == null) {
             // Registry clients ask without credentials to learn how to authenticate.
             if (http.getHeader("Authorization").isPresent()
@@ -178,7 +178,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /** Audits the response and returns it unchanged. Does nothing if the result is already audited or yet to come. */
-    synchronized HttpResponse responded(HttpResponse response) {
+    synchronized HttpResponse auditResponse(HttpResponse response) {
         if (hasLaterResult || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
             return response;
         }
@@ -196,7 +196,7 @@ final class RemoteRequest extends ApiRequest {
     private void record(String result, @Nullable String detail) {
         Caller known = caller;
         boolean isRefusal = result.equals(AuditEntry.REFUSED);
-        if (known != null && (isRefusal || route.action.isPresent())) {
+        if (known != null && (isRefusal || route.auditAction.isPresent())) {
             write(
                     isRefusal ? AuditLog.Part.REFUSALS : AuditLog.Part.ACTIONS,
                     known.grant().name(),
@@ -219,7 +219,7 @@ final class RemoteRequest extends ApiRequest {
                 PortRoutes.peer(http)
                         .map(peer -> peer.getAddress().getHostAddress())
                         .orElse(""),
-                route.action.orElseGet(route::toString),
+                route.auditAction.orElseGet(route::toString),
                 names.isEmpty() ? variables.getOrDefault("name", "") : String.join(",", names),
                 environment(),
                 result,

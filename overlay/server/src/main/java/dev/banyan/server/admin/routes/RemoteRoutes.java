@@ -50,10 +50,10 @@ final class RemoteRoutes extends PortRoutes {
     static final int OPERATIONS_PER_GRANT_MAX = 16;
 
     private static final int STREAMS_MAX = 64;
-    private static final String REGISTRY = "/v2/";
+    private static final String REGISTRY_PREFIX = "/v2/";
     private static final List<HttpMethod> METHODS = List.of(GET, HEAD, POST, PUT, PATCH, DELETE);
-    private static final ApiRoute UNKNOWN = new ApiRoute(GET, "(unknown path)")
-            .acceptsAny()
+    private static final ApiRoute UNKNOWN_ROUTE = new ApiRoute(GET, "(unknown path)")
+            .acceptsAnyParameter()
             .streamed()
             .remote(RemoteRule.can(Verb.READ), request -> request.port().notFound(request.http));
 
@@ -82,20 +82,20 @@ final class RemoteRoutes extends PortRoutes {
     }
 
     @Override
-    Route sealed() {
+    Route sealedRoute() {
         return withRequestTimeoutResponse(
                 request -> ErrorResponses.timeout(request, settings),
                 () -> extractRequest(this::serve).seal(rejections, exceptions));
     }
 
     private Route serve(HttpRequest http) {
-        peer(http).ifPresent(gate::requested);
+        peer(http).ifPresent(gate::onRequest);
         RemoteRequest request = match(http);
         ExceptionHandler refusals = ExceptionHandler.newBuilder()
-                .matchAny(failure -> refuse(request, ErrorResponses.cause(failure)))
+                .matchAny(failure -> refuse(request, ErrorResponses.unwrap(failure)))
                 .build();
         return mapResponse(
-                response -> withoutDiskUsage(http, request.responded(response)),
+                response -> withoutDiskUsage(http, request.auditResponse(response)),
                 () -> handleExceptions(refusals, () -> extractRequest(same -> admit(request)))
                         .seal(rejections, exceptions));
     }
@@ -122,7 +122,7 @@ final class RemoteRoutes extends PortRoutes {
                 .flatMap(route ->
                         route.match(path).stream().map(variables -> new RemoteRequest(this, http, route, variables)))
                 .findFirst()
-                .orElseGet(() -> new RemoteRequest(this, http, UNKNOWN, Map.of()));
+                .orElseGet(() -> new RemoteRequest(this, http, UNKNOWN_ROUTE, Map.of()));
     }
 
     private Route admit(RemoteRequest request) {
@@ -136,7 +136,7 @@ final class RemoteRoutes extends PortRoutes {
             return withoutSizeLimit(
                     () -> withoutRequestTimeout(() -> remote.handler().apply(request)));
         }
-        return request.afterBody(() -> {
+        return request.readBodyThen(() -> {
             remote.rule().condition().accept(request);
             return remote.rule().isOpen() || hasRoom(request)
                     ? remote.handler().apply(request)
@@ -149,7 +149,7 @@ final class RemoteRoutes extends PortRoutes {
 
     /** Whether the grant may start another operation. Only audited routes start one; the registry's streamed routes have their own limit. */
     private boolean hasRoom(RemoteRequest request) {
-        return request.route.action.isEmpty()
+        return request.route.auditAction.isEmpty()
                 || gateway.operations.hasRoom(request.caller().grant().name(), 1);
     }
 
@@ -157,7 +157,7 @@ final class RemoteRoutes extends PortRoutes {
         HttpRequest http = request.http;
         Caller caller = token(http)
                 .map(gateway.authenticator::authenticate)
-                .or(() -> gateway.consoles.caller(http).map(gateway.authenticator::confirm))
+                .or(() -> gateway.consoles.caller(http).map(gateway.authenticator::revalidate))
                 .orElseThrow(() -> new UnauthenticatedException(
                         null,
                         isRegistry(http)
@@ -165,10 +165,10 @@ final class RemoteRoutes extends PortRoutes {
                                 : "missing token; send the header 'Authorization: Bearer TOKEN' with a token from"
                                         + " 'banyan access create'"));
         String job = request.header("Banyan-Job").orElse("");
-        request.loggedIn(caller.withStatedJob(PlainText.of(job)));
+        request.setCaller(caller.withReportedJob(PlainText.of(job)));
         peer(http).ifPresent(peer -> {
-            gate.authenticatedWithin(peer, CONNECTIONS_MAX);
-            connections.authenticated(peer, caller);
+            gate.markAuthenticatedUpToQuota(peer, CONNECTIONS_MAX);
+            connections.onAuthenticated(peer, caller);
         });
     }
 
@@ -196,7 +196,7 @@ final class RemoteRoutes extends PortRoutes {
     }
 
     private Route refuse(RemoteRequest request, Throwable cause) {
-        request.failed(cause);
+        request.auditFailure(cause);
         HttpRequest http = request.http;
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof UnauthenticatedException) {
@@ -238,11 +238,11 @@ final class RemoteRoutes extends PortRoutes {
     }
 
     private static boolean isRegistry(HttpRequest http) {
-        return (http.getUri().getPathString() + "/").startsWith(REGISTRY);
+        return (http.getUri().getPathString() + "/").startsWith(REGISTRY_PREFIX);
     }
 
     @Override
-    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
-        return connections.supervised(connection);
+    Flow<ByteString, ByteString, NotUsed> connectionFlow(Tcp.IncomingConnection connection) {
+        return connections.abortableFlow(connection);
     }
 }

@@ -38,9 +38,9 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         return new RemoteRule(false, request -> request.require(verb, name.apply(request)));
     }
 
-    /** Needs the verb for the deployment in the path, and checks the environment as {@link #inNamedEnvironment} does. */
+    /** Needs the verb for the deployment in the path, and checks the environment as {@link #inEnvironmentIfGiven} does. */
     static RemoteRule deployment(Verb verb) {
-        return named(verb).inNamedEnvironment().and(request -> {
+        return named(verb).inEnvironmentIfGiven().and(request -> {
             // Deployments also accept NAME/ENVIRONMENT, which would evade the check of the environment.
             if (request.name().contains("/")) {
                 throw new ForbiddenException("a remote request must name its environment with --environment");
@@ -49,12 +49,12 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
     }
 
     /** Also requires the grant to cover the environment in the query. If the query names none, the handler must choose one within the grant. */
-    RemoteRule inNamedEnvironment() {
+    RemoteRule inEnvironmentIfGiven() {
         return and(request -> request.query().text(ENVIRONMENT).ifPresent(request.caller()::requireEnvironment));
     }
 
     /** Also requires the grant to cover the environment in the query, or the default one if the query names none. */
-    RemoteRule inEnvironment() {
+    RemoteRule inEnvironmentOrDefault() {
         return and(request -> request.caller().requireEnvironment(request.environment()));
     }
 

@@ -37,34 +37,34 @@ final class RemoteTransfers {
     private RemoteTransfers() {}
 
     /** Restricts the recipients to the grant. A named recipient outside the grant is refused, because dropping it would hide a partial delivery. */
-    static SendOptions bounded(RemoteRequest request, SendOptions options) {
+    static SendOptions restrictToGrant(RemoteRequest request, SendOptions options) {
         Caller caller = request.caller();
         Set<String> membersInGrant = membersInGrant(request);
         for (String recipient : Selector.namesAndLabels(options.receivers())) {
-            if (caller.limit().isPresent() && !recipient.contains("=") && !membersInGrant.contains(recipient)) {
+            if (caller.grantSelector().isPresent() && !recipient.contains("=") && !membersInGrant.contains(recipient)) {
                 throw new ForbiddenException("the grant '" + caller.grant().name() + "' includes no member "
                         + BadRequestException.quoted(recipient) + "; 'banyan member list' lists its members");
             }
         }
-        return caller.bound(options);
+        return caller.restrict(options);
     }
 
     private static Set<String> membersInGrant(RemoteRequest request) {
         Caller caller = request.caller();
         Set<String> labelled = request.backend().membersWithKnownLabels();
         return request.backend().groupMembers().stream()
-                .filter(member -> caller.limit().isEmpty() || labelled.contains(member.name()))
-                .filter(member -> caller.reaches(member.labels()))
+                .filter(member -> caller.grantSelector().isEmpty() || labelled.contains(member.name()))
+                .filter(member -> caller.includesMember(member.labels()))
                 .map(MemberInfo::name)
                 .collect(Collectors.toSet());
     }
 
     static Route send(RemoteRequest request) {
-        SendOptions options = bounded(request, SendRoutes.options(request.query()));
+        SendOptions options = restrictToGrant(request, SendRoutes.options(request.query()));
         Flow<ByteString, SendReport, NotUsed> transfer = request.backend()
                 .transfers()
                 .send(SendRoutes.name(request), options)
-                .map(request::owned);
+                .map(request::registerOwner);
         return request.port()
                 .streams
                 .socketUpload(RemoteWork.supervised(request, transfer).map(UploadReport::sent));
@@ -78,7 +78,7 @@ final class RemoteTransfers {
     }
 
     /** Refuses an unknown transfer in the same way as another grant's transfer. */
-    static void requireOwn(RemoteRequest request) {
+    static void requireOwnTransfer(RemoteRequest request) {
         if (!request.gateway().transfers.isOwner(request.caller(), id(request))) {
             throw new ForbiddenException(
                     "transfer " + id(request) + " was not started with this grant, or the node has restarted since");
@@ -86,21 +86,21 @@ final class RemoteTransfers {
     }
 
     static Route status(RemoteRequest request) {
-        return found(request, request.backend().transfers().sent(id(request)));
+        return okOrExpired(request, request.backend().transfers().sendReport(id(request)));
     }
 
     static Route links(RemoteRequest request) {
-        return request.backend().transfers().members(id(request)).isEmpty()
-                ? found(request, Optional.empty())
+        return request.backend().transfers().recipientProgress(id(request)).isEmpty()
+                ? okOrExpired(request, Optional.empty())
                 : onSuccess(request.backend().transfers().links(id(request)), Responses::ok);
     }
 
     static Route cancel(RemoteRequest request) {
         request.requireEmptyBody();
-        return found(request, request.backend().transfers().cancel(id(request)));
+        return okOrExpired(request, request.backend().transfers().cancel(id(request)));
     }
 
-    private static Route found(RemoteRequest request, Optional<SendReport> report) {
+    private static Route okOrExpired(RemoteRequest request, Optional<SendReport> report) {
         return report.map(Responses::ok).orElseGet(() -> notFound("transfer " + id(request) + " has expired"));
     }
 
@@ -121,23 +121,23 @@ final class RemoteTransfers {
     static Route rollback(RemoteRequest request) {
         String name = request.name();
         ReleaseRollbackRequest rollback = request.body(ReleaseRollbackRequest.class);
-        SendOptions options = bounded(request, rollback.options());
+        SendOptions options = restrictToGrant(request, rollback.options());
         if (rollback.version().isEmpty()) {
             throw new OverlayException(
                     "the grant includes no deployment of " + name
                             + " for these members; to roll back a directory from 'banyan send', name its version with --version-id");
         }
-        CompletionStage<SendReport> begun = requireHeld(
+        CompletionStage<SendReport> begun = requireVersionInGrant(
                         request, name, rollback.version().get())
                 .thenCompose(held -> request.backend().transfers().rollback(name, rollback.version(), options))
-                .thenApply(request::owned);
-        request.resultFrom(begun);
+                .thenApply(request::registerOwner);
+        request.auditResultOf(begun);
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));
     }
 
     /** Requires a member within the grant to hold the version. Members would otherwise fetch it from outside the grant. */
-    private static CompletionStage<?> requireHeld(RemoteRequest request, String name, String digits) {
-        if (request.caller().limit().isEmpty()) {
+    private static CompletionStage<?> requireVersionInGrant(RemoteRequest request, String name, String digits) {
+        if (request.caller().grantSelector().isEmpty()) {
             return CompletableFuture.completedStage(name);
         }
         return request.backend().transfers().releases(Optional.of(name)).thenAccept(answers -> {

@@ -29,14 +29,14 @@ final class RemoteWork {
     static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
         return request.port().deferred.start(() -> {
             CompletionStage<?> result = command.get()
-                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(withoutOtherNames(failure)));
-            request.resultFrom(result);
+                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(redactDiskFull(failure)));
+            request.auditResultOf(result);
             return result;
         });
     }
 
     /** Replaces a disk-full failure, whose message names the node's largest content, which may be outside the grant. */
-    static Throwable withoutOtherNames(Throwable failure) {
+    static Throwable redactDiskFull(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NoSpaceException) {
                 LOG.warn("a remote request failed: {}", cause.getMessage());
@@ -59,14 +59,14 @@ final class RemoteWork {
                 .via(new StallTimeout(STALL_TIMEOUT))
                 .via(upload)
                 .mapError(new PFBuilder<Throwable, Throwable>()
-                        .matchAny(RemoteWork::withoutOtherNames)
+                        .matchAny(RemoteWork::redactDiskFull)
                         .build())
                 .map(report -> {
                     result.complete(report);
                     return report;
                 })
                 .watchTermination((value, ended) -> {
-                    request.resultFrom(result);
+                    request.auditResultOf(result);
                     ended.whenComplete((done, failure) -> result.completeExceptionally(
                             failure == null ? new OverlayException("the client has closed the connection") : failure));
                     return value;

@@ -30,7 +30,7 @@ import org.apache.pekko.util.ByteString;
 /** Builds the responses of the admin API. All of them forbid caching. */
 final class Responses {
     static final ByteString LINE_END = ByteString.fromString("\n");
-    static final ContentType LINES =
+    static final ContentType NDJSON =
             MediaTypes.customBinary("application", "x-ndjson", true).toContentType();
     private static final HttpHeader NO_STORE = CacheControl.create(CacheDirectives.NO_STORE);
 
@@ -38,7 +38,7 @@ final class Responses {
 
     /** @param report a record or an ordered map */
     static HttpResponse json(StatusCode status, Object report) {
-        return of(status, ContentTypes.APPLICATION_JSON, bytes(report));
+        return of(status, ContentTypes.APPLICATION_JSON, toJson(report));
     }
 
     /** Responds with status 200 and a report. */
@@ -51,14 +51,14 @@ final class Responses {
     }
 
     /** Responds with status 200 and the result of the stage, or as {@link ErrorResponses#ofFailure} does. */
-    static Route report(CompletionStage<?> report) {
+    static Route okWhenDone(CompletionStage<?> report) {
         return respond(report, value -> json(StatusCodes.OK, value));
     }
 
-    /** As {@link #report}, but the given function builds the response, on Pekko's dispatcher instead of the thread that completes the stage. */
-    static <T> Route respond(CompletionStage<T> stage, Function<T, HttpResponse> form) {
+    /** As {@link #okWhenDone}, but the given function builds the response, on Pekko's dispatcher instead of the thread that completes the stage. */
+    static <T> Route respond(CompletionStage<T> stage, Function<T, HttpResponse> toResponse) {
         return extractExecutionContext(dispatcher -> completeWithFuture(stage.handleAsync(
-                (value, failure) -> failure == null ? form.apply(value) : ErrorResponses.ofFailure(failure),
+                (value, failure) -> failure == null ? toResponse.apply(value) : ErrorResponses.ofFailure(failure),
                 dispatcher)));
     }
 
@@ -75,11 +75,11 @@ final class Responses {
     /** As {@link #lines}, for the results of {@link #line}. */
     static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
         return uncached(HttpResponse.create()
-                .withEntity(HttpEntities.create(LINES, lines.keepAlive(keepAlive, () -> LINE_END))));
+                .withEntity(HttpEntities.create(NDJSON, lines.keepAlive(keepAlive, () -> LINE_END))));
     }
 
     static ByteString line(Object report) {
-        return ByteString.fromArrayUnsafe(bytes(report)).concat(LINE_END);
+        return ByteString.fromArrayUnsafe(toJson(report)).concat(LINE_END);
     }
 
     /** Adds {@code Cache-Control: no-store}. */
@@ -88,7 +88,7 @@ final class Responses {
     }
 
     /** Serializes a report as one line of JSON, without a line terminator. */
-    static byte[] bytes(Object report) {
+    static byte[] toJson(Object report) {
         try {
             return JSON.writeValueAsBytes(report);
         } catch (JsonProcessingException e) {
@@ -102,7 +102,7 @@ final class Responses {
     }
 
     /** Returns the message of an {@link #error}. */
-    static String errorIn(ByteString body) {
+    static String errorMessageIn(ByteString body) {
         try {
             return JSON.readTree(body.toArray()).path("error").asText();
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
-import static dev.banyan.server.admin.routes.PublisherPositions.digits;
 import static dev.banyan.server.admin.routes.PublisherPositions.number;
+import static dev.banyan.server.admin.routes.PublisherPositions.toBase36;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
@@ -25,40 +25,40 @@ final class ResumePoint {
     private static final long SECONDS_MAX = 1L << 40;
 
     /** Messages of different publishers are unordered, so only this much time without a late message proves that there is no backlog. */
-    private static final Duration INTERVAL = Duration.ofSeconds(4);
+    private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(4);
 
     /** A message is late if it is older than this when it is delivered. */
-    private static final Duration LATE = Duration.ofSeconds(10);
+    private static final Duration LATE_AFTER = Duration.ofSeconds(10);
 
     /** The start time for publishers that have no position. */
     private final Instant start;
 
     private final PublisherPositions positions;
-    /** Identifies the run of the node that served the subscriber; see {@link TopicGateway#run}. */
-    private long run;
+    /** Identifies the run of the node that served the subscriber; see {@link TopicGateway#runId}. */
+    private long runId;
 
     /** When the subscriber last had no backlog. */
-    private Instant caughtUp;
+    private Instant caughtUpAt;
 
     /** When the subscriber subscribed, or was last notified of an interruption on resuming. */
-    private Instant opened;
+    private Instant openedAt;
 
     /** The start of the current period without late messages; null until the subscription is ready. */
     private @Nullable Instant intervalStart;
 
-    private ResumePoint(long run, Instant start, Instant opened, Instant caughtUp, PublisherPositions positions) {
-        this.run = run;
+    private ResumePoint(long runId, Instant start, Instant openedAt, Instant caughtUpAt, PublisherPositions positions) {
+        this.runId = runId;
         this.start = start;
-        this.opened = opened;
-        this.caughtUp = caughtUp;
+        this.openedAt = openedAt;
+        this.caughtUpAt = caughtUpAt;
         this.positions = positions;
     }
 
     /** Returns the position of a new subscription. */
-    static ResumePoint of(ListenOptions options, long run, Instant now) {
+    static ResumePoint of(ListenOptions options, long runId, Instant now) {
         Instant start = options.startTime()
                 .orElse(options.basic().start() instanceof SubscribeOptions.Start.Latest ? now : Instant.EPOCH);
-        return new ResumePoint(run, start, now, Instant.EPOCH, new PublisherPositions());
+        return new ResumePoint(runId, start, now, Instant.EPOCH, new PublisherPositions());
     }
 
     /** Reads an {@link #id}; empty if it is malformed or of another version. */
@@ -86,21 +86,23 @@ final class ResumePoint {
         return String.join(
                 ".",
                 VERSION,
-                digits(run),
-                digits(startMicros),
-                digits(opened.getEpochSecond()),
-                digits(caughtUp.getEpochSecond()),
+                toBase36(runId),
+                toBase36(startMicros),
+                toBase36(openedAt.getEpochSecond()),
+                toBase36(caughtUpAt.getEpochSecond()),
                 positions.encode());
     }
 
     /** Returns the options that continue from here. A message can arrive late by as much as the retention, so publishers whose position was dropped are replayed that far back. */
     ListenOptions options(Duration retention) {
-        ListenOptions options = ListenOptions.after(positions.processed(), resumedStart(retention));
+        ListenOptions options = ListenOptions.after(positions.toResumePositions(), resumedStart(retention));
         return positions.cursor().map(options::withCursor).orElse(options);
     }
 
     private Instant resumedStart(Duration retention) {
-        return positions.isIncomplete() ? later(start, caughtUp.minus(retention).minus(LATE)) : start;
+        return positions.isIncomplete()
+                ? later(start, caughtUpAt.minus(retention).minus(LATE_AFTER))
+                : start;
     }
 
     /**
@@ -109,18 +111,18 @@ final class ResumePoint {
      * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
      */
     boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
-        Instant informed = later(opened, caughtUp);
+        Instant informed = later(openedAt, caughtUpAt);
         // A pending replay looks like an idle topic, so moving the start forward can skip unread stored messages.
         boolean interrupted = resumedStart(retention).isAfter(start)
-                || run != currentRun
+                || runId != currentRun
                 || !lastInterruption.isBefore(informed)
                 // The clock has been set back, so the time of the absence is unknown.
                 || informed.isAfter(now)
                 || informed.plus(retention.dividedBy(2)).isBefore(now);
         if (interrupted) {
-            run = currentRun;
-            opened = now;
-            caughtUp = caughtUp.isAfter(now) ? Instant.EPOCH : caughtUp;
+            runId = currentRun;
+            openedAt = now;
+            caughtUpAt = caughtUpAt.isAfter(now) ? Instant.EPOCH : caughtUpAt;
         }
         return interrupted;
     }
@@ -130,19 +132,19 @@ final class ResumePoint {
         return positions.isOpen(publisher);
     }
 
-    /** Records a {@link dev.banyan.overlay.Subscription#cursor} that covers only what has been {@link #delivered}. */
+    /** Records a {@link dev.banyan.overlay.Subscription#cursor} that covers only what has been {@link #onDelivered}. */
     void moveCursor(String cursor) {
         positions.cursor(cursor);
     }
 
-    void ready(Instant now) {
+    void onReady(Instant now) {
         intervalStart = now;
     }
 
-    void delivered(Delivery<?> delivery, Instant now) {
+    void onDelivered(Delivery<?> delivery, Instant now) {
         if (delivery instanceof Delivery.Message<?> message) {
             positions.advance(message.publisher(), message.number());
-            if (intervalStart != null && message.publishedAt().plus(LATE).isBefore(now)) {
+            if (intervalStart != null && message.publishedAt().plus(LATE_AFTER).isBefore(now)) {
                 intervalStart = now;
             }
             tick(now);
@@ -155,15 +157,15 @@ final class ResumePoint {
         }
     }
 
-    /** Advances {@link #caughtUp} if no message was late for {@link #INTERVAL}. Also call it while there is nothing to deliver. */
+    /** Advances {@link #caughtUpAt} if no message was late for {@link #CATCH_UP_INTERVAL}. Also call it while there is nothing to deliver. */
     void tick(Instant now) {
         Instant began = intervalStart;
         if (began != null && began.isAfter(now)) {
             // The clock has been set back.
-            caughtUp = caughtUp.isAfter(now) ? Instant.EPOCH : caughtUp;
+            caughtUpAt = caughtUpAt.isAfter(now) ? Instant.EPOCH : caughtUpAt;
             intervalStart = now;
-        } else if (began != null && began.plus(INTERVAL).isBefore(now)) {
-            caughtUp = began;
+        } else if (began != null && began.plus(CATCH_UP_INTERVAL).isBefore(now)) {
+            caughtUpAt = began;
             intervalStart = now;
         }
     }

@@ -18,7 +18,7 @@ import static dev.banyan.server.admin.routes.RemoteRule.can;
 import static dev.banyan.server.admin.routes.RemoteRule.deployment;
 import static dev.banyan.server.admin.routes.RemoteRule.named;
 import static dev.banyan.server.admin.routes.RemoteRule.open;
-import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.GET;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.PATCH;
@@ -70,14 +70,21 @@ final class RouteTable {
 
     private static void node() {
         get("/health")
-                .local(PROBE, request -> NodeRoutes.probe(request.backend().health()));
-        get("/live").local(PROBE, request -> NodeRoutes.probe(request.backend().liveness()));
+                .local(
+                        PROBE,
+                        request -> NodeRoutes.healthResponse(request.backend().health()));
+        get("/live")
+                .local(
+                        PROBE,
+                        request -> NodeRoutes.healthResponse(request.backend().liveness()));
         get("/metrics").local(READ_TOKEN, NodeRoutes::metrics);
-        get("/v1/status").local(READ_TOKEN, request -> report(request.backend().status()));
-        get("/v1/tree").local(READ_TOKEN, request -> report(request.backend().tree()));
+        get("/v1/status")
+                .local(READ_TOKEN, request -> okWhenDone(request.backend().status()));
+        get("/v1/tree")
+                .local(READ_TOKEN, request -> okWhenDone(request.backend().tree()));
         get("/v1/journal").accepts("limit").local(READ_TOKEN, NodeRoutes::journal);
         get("/v1/members").local(READ_TOKEN, NodeRoutes::members).remote(can(READ), NodeRoutes::members);
-        get("/v1/members/{name}/why").local(READ_TOKEN, NodeRoutes::why);
+        get("/v1/members/{name}/why").local(READ_TOKEN, NodeRoutes::explainPosition);
         get("/v1/limits").local(READ_TOKEN, NodeRoutes::limits);
         post("/v1/limits").local(ADMIN_TOKEN, NodeRoutes::changeLimits);
         get("/v1/revocations").local(READ_TOKEN, NodeRoutes::revocations);
@@ -91,13 +98,15 @@ final class RouteTable {
         get("/v1/access").remote(can(READ), RemoteLogins::access);
         post("/v1/sessions").remote(open(), RemoteLogins::openSession).audited("login");
         post("/v1/console").local(BEARER_TOKEN, ConsoleRoutes::newCode).remote(can(READ), RemoteLogins::newCode);
-        get("/console").local(NO_TOKEN, ConsoleRoutes::page).remote(open(), RemoteLogins::page);
-        get("/console/session").local(NO_TOKEN, ConsoleRoutes::session).remote(can(READ), RemoteLogins::consoleSession);
+        get("/console").local(NO_TOKEN, ConsoleRoutes::indexPage).remote(open(), RemoteLogins::indexPage);
+        get("/console/session")
+                .local(NO_TOKEN, ConsoleRoutes::sessionStatus)
+                .remote(can(READ), RemoteLogins::consoleSession);
         post("/console/session")
-                .local(NO_TOKEN, ConsoleRoutes::open)
+                .local(NO_TOKEN, ConsoleRoutes::logIn)
                 .remote(open(), RemoteLogins::openConsole)
                 .audited("console login");
-        post("/console/session/end").local(NO_TOKEN, ConsoleRoutes::end).remote(can(READ), RemoteLogins::endConsole);
+        post("/console/session/end").local(NO_TOKEN, ConsoleRoutes::logOut).remote(can(READ), RemoteLogins::endConsole);
         get("/console/{file}").local(NO_TOKEN, ConsoleRoutes::file).remote(open(), ConsoleRoutes::file);
     }
 
@@ -111,7 +120,8 @@ final class RouteTable {
                 .accepts(QuestionRoutes.FROM)
                 .local(
                         ADMIN_TOKEN,
-                        request -> request.port().questions.questions(request.variable("topic"), request.query()));
+                        request ->
+                                request.port().questions.registerResponder(request.variable("topic"), request.query()));
         post("/v1/questions/{topic}")
                 .local(ADMIN_TOKEN, request -> request.port().questions.ask(request));
         post("/v1/answers")
@@ -122,7 +132,7 @@ final class RouteTable {
         get("/v1/topics").local(READ_TOKEN, TopicRoutes::list);
         get("/v1/topics/{topic}/messages")
                 .accepts(SubscribeRoutes.PARAMETERS)
-                .local(TOPIC_TOKEN, request -> request.port().subscribing.messages(request));
+                .local(TOPIC_TOKEN, request -> request.port().subscribing.streamMessages(request));
         post("/v1/topics/{topic}/messages")
                 .accepts(PublishTarget.PARAMETERS)
                 .streamed()
@@ -136,24 +146,24 @@ final class RouteTable {
                 .local(TOPIC_TOKEN, request -> request.port().subscribing.acknowledge(request));
         get("/v1/topics/{topic}/publish")
                 .accepts(PublishTarget.PARAMETERS)
-                .local(ADMIN_TOKEN, request -> request.port().publishing.socket(request));
-        get("/v1/durable").local(READ_TOKEN, TopicRoutes::durable);
-        get("/v1/durable/purges").local(READ_TOKEN, TopicRoutes::purges);
+                .local(ADMIN_TOKEN, request -> request.port().publishing.publishOverSocket(request));
+        get("/v1/durable").local(READ_TOKEN, TopicRoutes::listDurable);
+        get("/v1/durable/purges").local(READ_TOKEN, TopicRoutes::listPurges);
         post("/v1/durable/purges").local(ADMIN_TOKEN, TopicRoutes::purge);
         post("/v1/durable/{name}/delete").local(ADMIN_TOKEN, TopicRoutes::deleteDurableName);
         post("/v1/durable/backup").local(ADMIN_TOKEN, StorageRoutes::backUp);
     }
 
     private static void transfers() {
-        RemoteRule own = can(SEND, ROLLBACK).and(RemoteTransfers::requireOwn);
+        RemoteRule own = can(SEND, ROLLBACK).and(RemoteTransfers::requireOwnTransfer);
         post("/v1/send")
-                .local(ADMIN_TOKEN, SendRoutes::file)
+                .local(ADMIN_TOKEN, SendRoutes::sendLocalFile)
                 .remote(can(SEND), UploadCommandRoutes::send)
                 .audited("send");
-        route(PUT, "/v1/send").accepts(SendRoutes.PARAMETERS).streamed().local(ADMIN_TOKEN, SendRoutes::body);
+        route(PUT, "/v1/send").accepts(SendRoutes.PARAMETERS).streamed().local(ADMIN_TOKEN, SendRoutes::sendBody);
         get("/v1/send")
                 .accepts(SendRoutes.PARAMETERS)
-                .local(ADMIN_TOKEN, SendRoutes::socket)
+                .local(ADMIN_TOKEN, SendRoutes::sendFromSocket)
                 .remote(named(SEND, SendRoutes::name), RemoteTransfers::send)
                 .audited("send");
         get("/v1/transfers").local(READ_TOKEN, TransferRoutes::list).remote(can(READ), RemoteTransfers::list);
@@ -161,7 +171,7 @@ final class RouteTable {
         get(TRANSFER + "/members").local(READ_TOKEN, TransferRoutes::members);
         get(TRANSFER + "/links").local(READ_TOKEN, TransferRoutes::links).remote(own, RemoteTransfers::links);
         get(TRANSFER + "/bottleneck").local(READ_TOKEN, TransferRoutes::bottleneck);
-        post(TRANSFER + "/limit").local(ADMIN_TOKEN, TransferRoutes::limit);
+        post(TRANSFER + "/limit").local(ADMIN_TOKEN, TransferRoutes::setLimit);
         post(TRANSFER + "/cancel")
                 .local(ADMIN_TOKEN, TransferRoutes::cancel)
                 .remote(own, RemoteTransfers::cancel)
@@ -174,7 +184,7 @@ final class RouteTable {
                 .local(ADMIN_TOKEN, TransferRoutes::rollback)
                 .remote(named(ROLLBACK), RemoteTransfers::rollback)
                 .audited("rollback");
-        post("/v1/fetch").local(ADMIN_TOKEN, FetchRoutes::content);
+        post("/v1/fetch").local(ADMIN_TOKEN, FetchRoutes::streamContent);
         post("/v1/preload").local(ADMIN_TOKEN, FetchRoutes::preload);
     }
 
@@ -188,13 +198,14 @@ final class RouteTable {
 
     private static void deployments() {
         RemoteRule mayDeploy = named(DEPLOY, UploadCommandRoutes::deploymentName)
-                .inEnvironment()
-                .and(UploadCommandRoutes::requireImages);
-        RemoteRule mayPromote = deployment(DEPLOY).inEnvironment().and(RemoteDeployments::requireSource);
+                .inEnvironmentOrDefault()
+                .and(UploadCommandRoutes::requireImageAccess);
+        RemoteRule mayPromote =
+                deployment(DEPLOY).inEnvironmentOrDefault().and(RemoteDeployments::requirePromotionSource);
         get("/v1/deployments")
                 .accepts(ENVIRONMENT)
                 .local(READ_TOKEN, DeploymentRoutes::list)
-                .remote(can(READ).inNamedEnvironment(), RemoteDeployments::list);
+                .remote(can(READ).inEnvironmentIfGiven(), RemoteDeployments::list);
         get(DEPLOYMENT)
                 .accepts(GENERATION, ENVIRONMENT)
                 .local(READ_TOKEN, DeploymentRoutes::status)
@@ -238,8 +249,8 @@ final class RouteTable {
         get("/v1/images").local(READ_TOKEN, ImageRoutes::list).remote(can(READ), ImageRoutes::list);
         get("/v1/images/pushes/{push}")
                 .accepts("by")
-                .local(READ_TOKEN, request -> report(ImageRoutes.status(request)))
-                .remote(can(READ).and(RemoteImages::requireOwnPush), RemoteImages::status);
+                .local(READ_TOKEN, request -> okWhenDone(ImageRoutes.status(request)))
+                .remote(can(READ).and(RemoteImages::requireVisiblePush), RemoteImages::status);
         route(PUT, "/v1/images/push")
                 .accepts(ImageRoutes.PARAMETERS)
                 .streamed()
@@ -265,8 +276,8 @@ final class RouteTable {
 
     /** The OCI distribution API. A repository name may contain {@code blobs} or {@code manifests}, so routes are matched by the end of the path. */
     private static void registry() {
-        get("/v2/").acceptsAny().remote(can(READ), request -> PushRegistry.ping());
-        get("/v2").acceptsAny().remote(can(READ), request -> PushRegistry.ping());
+        get("/v2/").acceptsAnyParameter().remote(can(READ), request -> PushRegistry.ping());
+        get("/v2").acceptsAnyParameter().remote(can(READ), request -> PushRegistry.ping());
         registry(POST, "blobs/uploads/", PUSH, Operation.START_UPLOAD);
         registry(POST, "blobs/uploads", PUSH, Operation.START_UPLOAD);
         registry(GET, "blobs/uploads/{reference}", PUSH, Operation.UPLOAD_STATUS);
@@ -285,12 +296,15 @@ final class RouteTable {
 
     private static ApiRoute registry(HttpMethod method, String pathEnd, Verb verb, Operation operation) {
         RemoteRule rule = named(verb, request -> PushedName.repositoryOf(request.name()));
-        return route(method, "/v2/{name...}/" + pathEnd).acceptsAny().streamed().remote(rule, request -> {
-            String reference = request.variables.getOrDefault("reference", "");
-            return request.gateway()
-                    .registry
-                    .serve(operation, request.http, request.caller(), request.name(), reference);
-        });
+        return route(method, "/v2/{name...}/" + pathEnd)
+                .acceptsAnyParameter()
+                .streamed()
+                .remote(rule, request -> {
+                    String reference = request.variables.getOrDefault("reference", "");
+                    return request.gateway()
+                            .registry
+                            .serve(operation, request.http, request.caller(), request.name(), reference);
+                });
     }
 
     private static ApiRoute get(String path) {

@@ -41,7 +41,7 @@ final class SendRoutes {
      * Sends a file or directory that is on the node. The call may block until the node is attached to the tree. For a directory the
      * response is deferred, because scanning it can outlast the request timeout.
      */
-    static Route file(LocalRequest request) {
+    static Route sendLocalFile(LocalRequest request) {
         SendRequest body = request.body(SendRequest.class);
         Path file = body.path();
         SendOptions options = body.options();
@@ -54,12 +54,12 @@ final class SendRoutes {
     }
 
     /** Sends the body of the request as a file. */
-    static Route body(LocalRequest request) {
+    static Route sendBody(LocalRequest request) {
         return request.port().streams.bodyUpload(transfer(request), StatusCodes.ACCEPTED);
     }
 
     /** Sends the concatenated binary messages of a WebSocket as a file. */
-    static Route socket(LocalRequest request) {
+    static Route sendFromSocket(LocalRequest request) {
         return request.port().streams.socketUpload(transfer(request).map(UploadReport::sent));
     }
 
@@ -75,15 +75,16 @@ final class SendRoutes {
     }
 
     static SendOptions options(QueryParameters query) {
-        long limit =
-                query.text(LIMIT).map(rate -> RequestValues.rate(LIMIT, rate)).orElse(0L);
+        long limit = query.text(LIMIT)
+                .map(rate -> RequestValues.parseRate(LIMIT, rate))
+                .orElse(0L);
         SendOptions options = query.parsed(MODE, "octal permissions such as 600", SendRoutes::mode)
                 .map(SendOptions.defaults()::withStreamMode)
                 .orElse(SendOptions.defaults());
         options = AllowField.apply(query.list(ALLOW), options.withLimit(limit));
         options = query.selector().map(options::withSelector).orElse(options);
         return query.list(TO)
-                .map(RequestValues::receivers)
+                .map(RequestValues::requireNonBlankNames)
                 .map(options::withReceivers)
                 .orElse(options);
     }

@@ -22,7 +22,7 @@ final class SharedPublishers {
     /** Not below the number of concurrent requests, so that some publisher is always idle when the table is full. */
     private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;
 
-    private static final Duration IDLE_CHECK = Duration.ofMinutes(1);
+    private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
     /** The bytes charged per message on top of its size. This also bounds the number of pending receipts of small messages. */
     private static final int OVERHEAD_BYTES = 256;
@@ -111,7 +111,7 @@ final class SharedPublishers {
     private void scheduleCheck() {
         if (!checkScheduled && !open.isEmpty()) {
             checkScheduled = true;
-            CompletableFuture.delayedExecutor(IDLE_CHECK.toSeconds(), TimeUnit.SECONDS)
+            CompletableFuture.delayedExecutor(IDLE_CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS)
                     .execute(this::closeIdle);
         }
     }

@@ -54,7 +54,7 @@ final class StallTimeout extends GraphStage<FlowShape<ByteString, ByteString>> {
 
             @Override
             public void onTimer(Object key) {
-                failStage(new OverlayException("the upload has stalled for " + Durations.text(timeout)));
+                failStage(new OverlayException("the upload has stalled for " + Durations.format(timeout)));
             }
         };
     }

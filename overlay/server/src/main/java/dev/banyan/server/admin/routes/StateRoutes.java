@@ -18,7 +18,7 @@ final class StateRoutes {
     private StateRoutes() {}
 
     private static StateTable<byte[]> table(LocalRequest request) {
-        return request.backend().state(request.variable("table"));
+        return request.backend().stateTable(request.variable("table"));
     }
 
     static Route tables(LocalRequest request) {
@@ -48,7 +48,7 @@ final class StateRoutes {
             Source<ValueLine, NotUsed> lines = table.changes()
                     .watchTermination(streams::counted)
                     .map(ValueLine::of)
-                    .recover(OpenStreams.failed(ValueLine::error));
+                    .recover(OpenStreams.failureAsLastElement(ValueLine::error));
             return complete(Responses.lines(lines, HttpSettings.keepAlive(request.port().settings)));
         });
     }

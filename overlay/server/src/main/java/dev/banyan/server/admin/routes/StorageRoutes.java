@@ -27,13 +27,13 @@ final class StorageRoutes {
         return defer(
                 request,
                 () -> isAll || selector.isPresent()
-                        ? request.backend().storage().ofMembers(selector)
-                        : request.backend().storage().own());
+                        ? request.backend().storage().memberUsage(selector)
+                        : request.backend().storage().localUsage());
     }
 
     static Route prune(LocalRequest request) {
         PruneRequest body = request.body(PruneRequest.class);
-        Set<StorageKind> kinds = body.selected();
+        Set<StorageKind> kinds = body.selectedKinds();
         return defer(request, () -> request.backend().storage().prune(kinds, body.dryRun()));
     }
 

@@ -53,7 +53,7 @@ final class SubscribeRoutes extends AllDirectives {
     private static final long READY_WAIT_MILLIS = 500;
 
     /** The failures that need a change of the request or the configuration. Matched by message, because they have no exception type. */
-    private static final Pattern PERMANENT =
+    private static final Pattern PERMANENT_FAILURE =
             Pattern.compile("no node stores it|includes its dead-letter topic|; choose another name");
 
     private final ActorSystem<?> system;
@@ -61,7 +61,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final OpenStreams adminStreams;
     private final OpenStreams subscribers;
     private final Duration keepAlive;
-    private final long run;
+    private final long runId;
 
     /** After a timeout or an early disconnection, the response is never sent. Its subscription must not go on acknowledging messages. */
     private final Attributes cancelIfUnsent;
@@ -85,7 +85,7 @@ final class SubscribeRoutes extends AllDirectives {
         this.keepAlive = HttpSettings.keepAlive(settings);
         this.cancelIfUnsent = ActorAttributes.streamSubscriptionTimeout(
                 settings.requestTimeout(), StreamSubscriptionTimeoutTerminationMode.cancel());
-        this.run = gateway.run;
+        this.runId = gateway.runId;
         this.sessions = gateway.sessions;
     }
 
@@ -94,37 +94,37 @@ final class SubscribeRoutes extends AllDirectives {
         return subscribers.drained(timeout);
     }
 
-    Route messages(LocalRequest request) {
-        return messages(request.http, request.topicAccess(), request.variable("topic"), request.query());
+    Route streamMessages(LocalRequest request) {
+        return streamMessages(request.http, request.topicAccess(), request.variable("topic"), request.query());
     }
 
-    private Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
+    private Route streamMessages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
         ListenOptions requested = options(access, query);
         Optional<EventStream> sse = EventStream.isRequested(request)
                 ? Optional.of(new EventStream(
-                        request, requested, run, backend.topicRetention(), backend.lastTopicInterruption()))
+                        request, requested, runId, backend.topicRetention(), backend.lastTopicInterruption()))
                 : Optional.empty();
         if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
             throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
         }
         Source<SubscriptionEvent, Subscription> source = sse.map(
-                        stream -> stream.follow(source(access, topic, query, stream.options())))
+                        stream -> stream.trackCursor(source(access, topic, query, stream.options())))
                 .orElseGet(() -> source(access, topic, query, requested));
         OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
         return onSuccess(
                 endPreviousSession(request, requested, topic),
                 ended -> limit.ifBelowLimit(() -> {
-                    Source<SubscriptionEvent, NotUsed> events = withReady(
+                    Source<SubscriptionEvent, NotUsed> events = withReadyLine(
                             requested
                                     .durableName()
-                                    .map(name -> sessions.open(name, topic).attach(source))
+                                    .map(name -> sessions.open(name, topic).attachTo(source))
                                     .orElse(source)
                                     .via(access.untilRevoked()),
                             limit);
-                    return complete(sse.map(
-                                    stream -> EventStream.response(start(stream.body(events, keepAlive)), keepAlive))
+                    return complete(sse.map(stream ->
+                                    EventStream.response(runInChunks(stream.body(events, keepAlive)), keepAlive))
                             .orElseGet(() -> Responses.encodedLines(
-                                    start(events.map(event -> Responses.line(event.line()))), keepAlive)));
+                                    runInChunks(events.map(event -> Responses.line(event.line()))), keepAlive)));
                 }));
     }
 
@@ -160,7 +160,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .withSlowPolicy(SlowPolicy.valueOf(
                         query.choice("slow", "demote", "block", "disconnect").toUpperCase(Locale.ROOT)));
         if (options.basic().slowPolicy() == SlowPolicy.BLOCK) {
-            access.checkBlock();
+            access.checkMayBlock();
         }
         try {
             // The name must be valid without its prefix too.
@@ -174,7 +174,7 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     private ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {
-        Optional<Integer> attempts = query.positive(MAX_DELIVERIES);
+        Optional<Integer> attempts = query.positiveInt(MAX_DELIVERIES);
         Optional<String> deadLetter = query.text(DEAD_LETTER);
         if (attempts.isEmpty() && deadLetter.isEmpty()) {
             return options;
@@ -216,20 +216,20 @@ final class SubscribeRoutes extends AllDirectives {
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
-                    DurableSession.REPLACED + " and is still connected; retry later, or choose another name");
+                    DurableSession.REPLACED_MESSAGE + " and is still connected; retry later, or choose another name");
         }
-        return previous.map(DurableSession::replace)
+        return previous.map(DurableSession::abortAsReplaced)
                 .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
     }
 
     private static SubscriptionEvent errorEvent(String message) {
-        String cause = message.equals(DurableSession.REPLACED)
+        String cause = message.equals(DurableSession.REPLACED_MESSAGE)
                 ? TopicLine.REPLACED
-                : PERMANENT.matcher(message).find() ? TopicLine.REFUSED : null;
+                : PERMANENT_FAILURE.matcher(message).find() ? TopicLine.REFUSED : null;
         return SubscriptionEvent.of(TopicLine.error(message, cause));
     }
 
-    private static Source<SubscriptionEvent, NotUsed> withReady(
+    private static Source<SubscriptionEvent, NotUsed> withReadyLine(
             Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
         CompletableFuture<List<SubscriptionEvent>> early =
@@ -239,7 +239,7 @@ final class SubscribeRoutes extends AllDirectives {
         return source.watchTermination(limit::counted)
                 // A stream failure would overtake the messages that are buffered downstream, so turn it into an
                 // ordinary line.
-                .recover(OpenStreams.failed(SubscribeRoutes::errorEvent))
+                .recover(OpenStreams.failureAsLastElement(SubscribeRoutes::errorEvent))
                 .prependLazy(Source.completionStage(early).mapConcat(event -> event))
                 .merge(Source.completionStage(late).mapConcat(event -> event))
                 .mapMaterializedValue(subscription -> {
@@ -252,7 +252,7 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     /** Runs a subscription on the subscribers' threads. Its connection takes one chunk at a time, so chunks grow under load. */
-    private Source<ByteString, NotUsed> start(Source<ByteString, NotUsed> encoded) {
+    private Source<ByteString, NotUsed> runInChunks(Source<ByteString, NotUsed> encoded) {
         var chunks = encoded.batchWeighted(
                         CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
                 .<ByteString>map(ByteString::compact)

@@ -79,7 +79,7 @@ final class TopicAccess {
         }
     }
 
-    void checkBlock() {
+    void checkMayBlock() {
         if (token != null && !token.mayBlock()) {
             throw new RefusedException(
                     StatusCodes.FORBIDDEN,
@@ -88,7 +88,7 @@ final class TopicAccess {
     }
 
     /** If the token is revoked, returns the error for a request that has not begun to publish; otherwise empty. */
-    Optional<RefusedException> refusal() {
+    Optional<RefusedException> revocationError() {
         return revoked
                 ? Optional.of(new RefusedException(
                         StatusCodes.FORBIDDEN, "nothing was published, because the token was revoked or changed"))
@@ -100,7 +100,7 @@ final class TopicAccess {
     <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
         CompletableFuture<T> wait = stage.toCompletableFuture().copy();
         waits.add(wait);
-        refusal().ifPresent(wait::completeExceptionally);
+        revocationError().ifPresent(wait::completeExceptionally);
         return wait.whenComplete((value, failure) -> waits.remove(wait));
     }
 
@@ -111,7 +111,7 @@ final class TopicAccess {
 
     void revoke() {
         revoked = true;
-        waits.forEach(wait -> refusal().ifPresent(wait::completeExceptionally));
+        waits.forEach(wait -> revocationError().ifPresent(wait::completeExceptionally));
         revocation.abort(new OverlayException("the token was revoked or changed"));
     }
 

@@ -19,7 +19,7 @@ public final class TopicGateway {
             new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
     /** A random number that distinguishes the IDs of Server-Sent Events from those of other nodes and earlier runs. */
-    final long run = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+    final long runId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
 
     /** Empty without a state directory. */
     final Optional<KeyJournal> journal;

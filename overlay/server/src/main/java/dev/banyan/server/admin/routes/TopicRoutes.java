@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.routes;
 
-import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 import static dev.banyan.server.admin.routes.Responses.respond;
 
 import dev.banyan.server.admin.json.PurgeReport;
@@ -15,11 +15,11 @@ final class TopicRoutes {
     private TopicRoutes() {}
 
     static Route list(LocalRequest request) {
-        return report(request.backend().topics().list().thenApply(topics -> Map.of("topics", topics)));
+        return okWhenDone(request.backend().topics().list().thenApply(topics -> Map.of("topics", topics)));
     }
 
-    static Route durable(LocalRequest request) {
-        return report(request.backend().topics().durableTopics());
+    static Route listDurable(LocalRequest request) {
+        return okWhenDone(request.backend().topics().durableTopics());
     }
 
     /** Deletes the stored messages of a topic or pattern. Responds with 202 until every store has confirmed the purge. */
@@ -34,8 +34,8 @@ final class TopicRoutes {
                 report -> Responses.json(report.complete() ? StatusCodes.OK : StatusCodes.ACCEPTED, report));
     }
 
-    static Route purges(LocalRequest request) {
-        return report(request.backend()
+    static Route listPurges(LocalRequest request) {
+        return okWhenDone(request.backend()
                 .topics()
                 .purges()
                 .thenApply(results -> new PurgeReport.History(

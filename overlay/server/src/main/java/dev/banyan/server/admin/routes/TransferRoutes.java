@@ -2,7 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import static dev.banyan.server.admin.routes.Responses.notFound;
 import static dev.banyan.server.admin.routes.Responses.ok;
-import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 import static dev.banyan.server.admin.routes.Responses.respond;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
@@ -61,22 +61,22 @@ final class TransferRoutes {
         Duration wait =
                 request.header(PreferredWait.HEADER).map(PreferredWait::of).orElse(Duration.ZERO);
         return withoutRequestTimeout(
-                () -> onSuccess(transfers.ended(id, wait), ended -> found(id, transfers.sent(id))));
+                () -> onSuccess(transfers.whenEnded(id, wait), ended -> reportOr404(id, transfers.sendReport(id))));
     }
 
-    static Route limit(LocalRequest request) {
+    static Route setLimit(LocalRequest request) {
         String id = id(request);
         long bitsPerSecond = request.body(TransferLimitRequest.class).bitsPerSecond();
-        return found(id, request.backend().transfers().limit(id, bitsPerSecond));
+        return reportOr404(id, request.backend().transfers().limitRate(id, bitsPerSecond));
     }
 
     static Route cancel(LocalRequest request) {
         String id = id(request);
         request.requireEmptyBody();
-        return found(id, request.backend().transfers().cancel(id));
+        return reportOr404(id, request.backend().transfers().cancel(id));
     }
 
-    private static Route found(String id, Optional<SendReport> report) {
+    private static Route reportOr404(String id, Optional<SendReport> report) {
         return report.map(Responses::ok)
                 .orElseGet(
                         () -> notFound("transfer " + id + " was not started on this node, or has expired" + SEE_LIST));
@@ -87,25 +87,27 @@ final class TransferRoutes {
     }
 
     static Route links(LocalRequest request) {
-        return ifKnown(request, members -> report(request.backend().transfers().links(id(request))));
+        return ifKnown(
+                request, members -> okWhenDone(request.backend().transfers().links(id(request))));
     }
 
     static Route bottleneck(LocalRequest request) {
-        return ifKnown(request, members -> report(request.backend().transfers().bottleneck(id(request))));
+        return ifKnown(
+                request, members -> okWhenDone(request.backend().transfers().bottleneck(id(request))));
     }
 
     private static Route ifKnown(LocalRequest request, Function<TransferMembers, Route> handler) {
         String id = id(request);
         return request.backend()
                 .transfers()
-                .members(id)
+                .recipientProgress(id)
                 .map(handler)
                 .orElseGet(() -> notFound("unknown transfer " + id + SEE_LIST));
     }
 
     static Route releases(LocalRequest request) {
         Optional<String> name = request.query().text(SendRoutes.NAME);
-        return report(request.backend().transfers().releases(name).thenApply(ReleasesReport::of));
+        return okWhenDone(request.backend().transfers().releases(name).thenApply(ReleasesReport::of));
     }
 
     static Route rollback(LocalRequest request) {

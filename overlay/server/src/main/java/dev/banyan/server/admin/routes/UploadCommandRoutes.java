@@ -25,7 +25,7 @@ final class UploadCommandRoutes {
         return request.body(DeployUploadRequest.class).name();
     }
 
-    static void requireImages(RemoteRequest request) {
+    static void requireImageAccess(RemoteRequest request) {
         request.caller().requireImages(request.body(DeployUploadRequest.class).options());
     }
 
@@ -44,7 +44,7 @@ final class UploadCommandRoutes {
         DeployOptions options = body.options();
         // Refuse a selector outside the grant early. The Deployments view checks it too, but only after the upload has
         // been found.
-        request.caller().bound(options.selector());
+        request.caller().restrict(options.selector());
         Deployments view = DeploymentRoutes.view(request).onBehalfOf(requester(request, body.upload()));
         UploadCommands uploads = request.gateway().uploads;
         return RemoteWork.start(
@@ -54,14 +54,14 @@ final class UploadCommandRoutes {
 
     static Route send(RemoteRequest request) {
         SendUploadRequest body = request.body(SendUploadRequest.class);
-        SendOptions options = RemoteTransfers.bounded(request, body.options());
+        SendOptions options = RemoteTransfers.restrictToGrant(request, body.options());
         String key = requester(request, body.upload()).requestKey();
         UploadCommands uploads = request.gateway().uploads;
         return RemoteWork.start(
                 request,
                 () -> uploads.send(
                                 request.caller(), key, body.upload(), options, name -> request.require(Verb.SEND, name))
-                        .thenApply(request::owned));
+                        .thenApply(request::registerOwner));
     }
 
     static Route push(RemoteRequest request) {
@@ -85,7 +85,7 @@ final class UploadCommandRoutes {
         options.put("allMembers", List.of(String.valueOf(body.allMembers())));
         if (body.selector().isPresent() || body.allMembers()) {
             request.caller()
-                    .bound(body.selector())
+                    .restrict(body.selector())
                     .map(Selector::toString)
                     .ifPresent(selector -> options.put(RequestValues.WHERE, List.of(selector)));
         }

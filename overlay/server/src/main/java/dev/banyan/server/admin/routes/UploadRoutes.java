@@ -64,7 +64,7 @@ final class UploadRoutes {
                     .uploads
                     .begin(request.caller(), description)
                     .thenApply(upload ->
-                            UploadState.of(upload.id(), description.index().chunkBytes(), upload.missing()));
+                            UploadState.of(upload.id(), description.index().chunkBytes(), upload.missingChunks()));
         });
     }
 
@@ -98,7 +98,7 @@ final class UploadRoutes {
         // The body is read even for an unknown upload, because a client that is still sending would miss the response.
         return withBody(
                 request,
-                ChunkBatch.BYTES_MAX,
+                ChunkBatch.ENCODED_BYTES_MAX,
                 body -> uploads.append(
                                 uploads.get(request.caller(), request.variable(ID)), new ByteBufInputStream(body))
                         .thenApply(next -> Map.of("batchBytes", next)));
@@ -113,7 +113,7 @@ final class UploadRoutes {
     }
 
     private static Route defer(RemoteRequest request, CompletionStage<?> work) {
-        return completeWithFuture(request.port().deferred.of(work, StatusCodes.OK, ErrorResponses::ofFailure));
+        return completeWithFuture(request.port().deferred.responseFor(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
     /** Reads a body within the limits of its size, its duration and the memory of all bodies. The buffer is valid until the handler's stage completes. */

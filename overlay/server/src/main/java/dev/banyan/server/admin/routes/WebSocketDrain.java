@@ -21,7 +21,7 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
  * after that message has been sent.
  */
 final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
-    private static final String END = "end";
+    private static final String TIMEOUT_TIMER = "end";
 
     private final Inlet<Message> in = Inlet.create("WebSocketDrain.in");
     private final Outlet<Message> out = Outlet.create("WebSocketDrain.out");
@@ -67,7 +67,7 @@ final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
 
                     @Override
                     public void onDownstreamFinish(Throwable cause) {
-                        scheduleOnce(END, timeout);
+                        scheduleOnce(TIMEOUT_TIMER, timeout);
                         if (!hasBeenPulled(in)) {
                             pull(in);
                         }

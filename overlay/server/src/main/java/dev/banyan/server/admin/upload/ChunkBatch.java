@@ -16,16 +16,16 @@ import java.util.zip.GZIPOutputStream;
 /** The body of a request that carries chunks: a gzip stream in which each chunk is preceded by its number (32 bits, big-endian). */
 public final class ChunkBatch {
     /** Every node accepts a batch with this many bytes of chunks, or with a single chunk. */
-    public static final int CONTENT_BYTES = 1 << 20;
+    public static final int BASIC_CONTENT_BYTES = 1 << 20;
 
-    /** The larger limit that a node may offer instead of {@link #CONTENT_BYTES}, so that an upload needs fewer requests. */
+    /** The larger limit that a node may offer instead of {@link #BASIC_CONTENT_BYTES}, so that an upload needs fewer requests. */
     static final int CONTENT_BYTES_MAX = 4 << 20;
 
     /** Room for the chunk numbers, and for content that grows when it is compressed. */
     private static final int OVERHEAD_BYTES = 64 * 1024;
 
     /** The maximum size of an encoded batch: the largest possible chunk plus overhead. */
-    public static final int BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
+    public static final int ENCODED_BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
 
     /** The size of the sample that decides whether a batch is compressed. Compressing incompressible content only slows the upload. */
     private static final int SAMPLE_BYTES = 4096;
@@ -33,7 +33,7 @@ public final class ChunkBatch {
     private ChunkBatch() {}
 
     /** The number of chunks in a batch with the given limit. */
-    public static int chunkCount(ChunkIndex index, int contentBytes) {
+    public static int chunksPerBatch(ChunkIndex index, int contentBytes) {
         return Math.max(1, Math.min(contentBytes, CONTENT_BYTES_MAX) / index.chunkBytes());
     }
 
@@ -72,16 +72,16 @@ public final class ChunkBatch {
         byte[] data = new byte[index.chunkBytes()];
         try (InputStream in = GzipMembers.open(body, OVERHEAD_BYTES)) {
             for (byte[] head = in.readNBytes(Integer.BYTES); head.length > 0; head = in.readNBytes(Integer.BYTES)) {
-                if (chunks.size() == chunkCount(index, CONTENT_BYTES_MAX)) {
+                if (chunks.size() == chunksPerBatch(index, CONTENT_BYTES_MAX)) {
                     throw UploadException.invalid(
                             "the body expands to more than " + chunks.size() + " chunks; send fewer");
                 }
                 int number =
                         head.length < Integer.BYTES ? -1 : ByteBuffer.wrap(head).getInt();
-                int length = number < 0 || number >= index.count() ? 0 : index.length(number);
+                int length = number < 0 || number >= index.chunkCount() ? 0 : index.length(number);
                 if (length == 0 || in.readNBytes(data, 0, length) < length) {
-                    throw UploadException.invalid(
-                            "the body has a truncated chunk, or a chunk number outside 0 to " + (index.count() - 1));
+                    throw UploadException.invalid("the body has a truncated chunk, or a chunk number outside 0 to "
+                            + (index.chunkCount() - 1));
                 }
                 if (!index.matches(number, data, 0)) {
                     throw UploadException.invalid("chunk " + number + " of " + upload.label()

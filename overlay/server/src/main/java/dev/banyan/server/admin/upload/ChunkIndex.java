@@ -29,7 +29,7 @@ public final class ChunkIndex {
     private static final int THREADS_MAX = 8;
 
     /** Each hashing thread takes the next range of this size, so that the disk still reads almost sequentially. */
-    private static final int RUN_BYTES = 8 << 20;
+    private static final int HASH_RANGE_BYTES = 8 << 20;
 
     private static final int ENTRY_BYTES = DIGEST_BYTES + ChunkSums.BYTES;
 
@@ -53,15 +53,15 @@ public final class ChunkIndex {
     /** Indexes the content, on several processors. Throws {@link IllegalArgumentException} if the content exceeds {@link #BYTES_MAX}. */
     public static ChunkIndex of(SourceContent content) throws StoreException {
         ChunkIndex index = new ChunkIndex(content.sizeBytes());
-        int run = Math.max(1, RUN_BYTES / index.chunkBytes);
+        int run = Math.max(1, HASH_RANGE_BYTES / index.chunkBytes);
         AtomicInteger next = new AtomicInteger();
         AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
-        IntStream.range(0, Math.min(THREADS_MAX, index.count() / run + 1))
+        IntStream.range(0, Math.min(THREADS_MAX, index.chunkCount() / run + 1))
                 .parallel()
                 .forEach(thread -> {
                     try {
-                        for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.count(); ) {
-                            index.compute(content, first, Math.min(index.count(), first + run));
+                        for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.chunkCount(); ) {
+                            index.hashChunks(content, first, Math.min(index.chunkCount(), first + run));
                         }
                     } catch (StoreException e) {
                         failure.set(e);
@@ -74,7 +74,7 @@ public final class ChunkIndex {
         return index;
     }
 
-    private void compute(SourceContent content, int first, int end) throws StoreException {
+    private void hashChunks(SourceContent content, int first, int end) throws StoreException {
         MessageDigest digest = Sha256.create();
         ByteBuf buffer = Unpooled.buffer(chunkBytes);
         for (int chunk = first; chunk < end; chunk++) {
@@ -91,9 +91,12 @@ public final class ChunkIndex {
      * change the modification time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
      */
     public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
-        IntStream skipped = IntStream.range(0, count()).filter(chunk -> !uploaded.get(chunk));
+        IntStream skipped = IntStream.range(0, chunkCount()).filter(chunk -> !uploaded.get(chunk));
         content.requireUnchanged(
-                skipped, chunkBytes, Unpooled.buffer(chunkBytes), (chunk, read) -> ChunkSums.of(read) == sums(chunk));
+                skipped,
+                chunkBytes,
+                Unpooled.buffer(chunkBytes),
+                (chunk, read) -> ChunkSums.of(read) == checksums(chunk));
     }
 
     /** Parses the result of {@link #encoded}, or throws {@link IllegalArgumentException}. */
@@ -101,7 +104,7 @@ public final class ChunkIndex {
         ChunkIndex index = new ChunkIndex(bytes);
         byte[] entries = Base64.getDecoder().decode(encoded);
         if (entries.length != index.entries.length) {
-            throw new IllegalArgumentException("the index of " + bytes + " bytes must have " + index.count()
+            throw new IllegalArgumentException("the index of " + bytes + " bytes must have " + index.chunkCount()
                     + " entries of " + ENTRY_BYTES + " bytes, had " + entries.length + " bytes");
         }
         System.arraycopy(entries, 0, index.entries, 0, entries.length);
@@ -128,7 +131,7 @@ public final class ChunkIndex {
         return chunkBytes;
     }
 
-    public int count() {
+    public int chunkCount() {
         return entries.length / ENTRY_BYTES;
     }
 
@@ -142,7 +145,7 @@ public final class ChunkIndex {
         return (int) Math.min(chunkBytes, bytes - offset(chunk));
     }
 
-    long sums(int chunk) {
+    long checksums(int chunk) {
         return ByteBuffer.wrap(entries).getLong(chunk * ENTRY_BYTES + DIGEST_BYTES);
     }
 

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /** Copies the missing chunks of an upload from an earlier version, where they may lie at any offset. Blocking; not thread-safe. */
-final class ChunkReuse implements ChunkSearch.Hit<IOException> {
+final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
     /** The search ends after this many checksum matches with a wrong digest. Each costs a SHA-256, and only forged checksums cause many. */
     private static final int FALSE_HITS_MAX = 256;
 
@@ -27,19 +27,19 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     /** Copies the chunks found in {@code base}, the earlier version, in one pass. Chunks copied before a failure remain. */
     static void copy(SourceContent base, Upload upload) throws IOException {
         ChunkIndex index = upload.description().index();
-        ChunkSearch.Reading<IOException> reading = (position, into, from, length) -> base.read(
+        ChunkSearch.PreviousVersion<IOException> reading = (position, into, from, length) -> base.read(
                 position, length, Unpooled.wrappedBuffer(into, from, length).clear());
-        int last = index.count() - 1;
+        int last = index.chunkCount() - 1;
         // The search finds only chunks of the full size, so compare the last chunk with the end of the base.
         if (last >= 0 && base.sizeBytes() >= index.length(last)) {
             byte[] tail = new byte[index.length(last)];
             reading.read(base.sizeBytes() - tail.length, tail, 0, tail.length);
-            upload.offer(last, tail, 0);
+            upload.storeIfMatches(last, tail, 0);
         }
-        int[] wanted = upload.missing().stream()
+        int[] wanted = upload.missingChunks().stream()
                 .filter(chunk -> index.length(chunk) == index.chunkBytes())
                 .toArray();
-        long[] sums = Arrays.stream(wanted).mapToLong(index::sums).toArray();
+        long[] sums = Arrays.stream(wanted).mapToLong(index::checksums).toArray();
         ChunkSearch search = new ChunkSearch(index.chunkBytes(), wanted, sums, base.sizeBytes());
         ChunkReuse hits = new ChunkReuse(upload);
         try {
@@ -52,10 +52,10 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     }
 
     @Override
-    public boolean isRight(int chunk, byte[] bytes, int from, int length) throws IOException {
+    public boolean verify(int chunk, byte[] bytes, int from, int length) throws IOException {
         searchBuffer = bytes;
         hitOffset = from;
-        boolean isRight = upload.offer(chunk, bytes, from);
+        boolean isRight = upload.storeIfMatches(chunk, bytes, from);
         if (!isRight && ++falseHits > FALSE_HITS_MAX) {
             throw new IOException("the checksums of the upload do not belong to its digests");
         }
@@ -63,9 +63,9 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     }
 
     @Override
-    public void alike(int right, int other) {
+    public void duplicate(int right, int other) {
         try {
-            upload.offer(other, searchBuffer, hitOffset);
+            upload.storeIfMatches(other, searchBuffer, hitOffset);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,7 +11,7 @@ public final class GzipMembers {
 
     /** Returns a stream of all members. A plain {@link GZIPInputStream} stops after a member if no further byte is available without blocking. */
     public static InputStream open(InputStream compressed, int bufferBytes) throws IOException {
-        InputStream waiting = new PushbackInputStream(compressed) {
+        InputStream lookahead = new PushbackInputStream(compressed) {
             @Override
             public int available() throws IOException {
                 int next = read();
@@ -22,6 +22,6 @@ public final class GzipMembers {
                 return 1;
             }
         };
-        return new GZIPInputStream(waiting, bufferBytes);
+        return new GZIPInputStream(lookahead, bufferBytes);
     }
 }

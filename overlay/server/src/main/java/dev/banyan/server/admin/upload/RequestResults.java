@@ -21,7 +21,7 @@ final class RequestResults<R> {
     private final Map<Key, CompletableFuture<R>> results = new LinkedHashMap<>();
 
     /** @param requestKey empty for a request that is never repeated */
-    CompletionStage<R> once(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
+    CompletionStage<R> executeOnce(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
         if (requestKey.isEmpty()) {
             return request.get();
         }

@@ -34,7 +34,7 @@ final class SentContent {
     /** Opens a base only if the caller's grant includes all members, or has sent this content. Blocks. */
     Optional<SourceContent> openFor(Caller caller, UploadStore.Base base) throws IOException {
         Optional<SourceContent> content = base.open();
-        if (content.isEmpty() || caller.limit().isEmpty()) {
+        if (content.isEmpty() || caller.grantSelector().isEmpty()) {
             return content;
         }
         boolean isOwn = false;

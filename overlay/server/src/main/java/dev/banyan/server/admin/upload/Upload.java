@@ -2,8 +2,8 @@ package dev.banyan.server.admin.upload;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.BufferPools;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.ChunkRuns;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
@@ -33,12 +33,12 @@ public final class Upload {
     private final Owner owner;
     private final UploadDescription description;
     private final ScratchFile file;
-    private final Claim diskClaim;
+    private final SpaceClaim diskClaim;
     private final LongSupplier nanoClock;
     private volatile long lastUsedNanos;
 
     /** Guarded by this object, like the following fields. */
-    private final BitSet missing = new BitSet();
+    private final BitSet missingChunks = new BitSet();
 
     private int readers;
     private boolean isDiscarded;
@@ -48,7 +48,7 @@ public final class Upload {
             Owner owner,
             UploadDescription description,
             ScratchFile file,
-            Claim diskClaim,
+            SpaceClaim diskClaim,
             LongSupplier nanoClock) {
         this.id = id;
         this.owner = owner;
@@ -57,7 +57,7 @@ public final class Upload {
         this.diskClaim = diskClaim;
         this.nanoClock = nanoClock;
         this.lastUsedNanos = nanoClock.getAsLong();
-        missing.set(0, description.index().count());
+        missingChunks.set(0, description.index().chunkCount());
     }
 
     public String id() {
@@ -85,8 +85,8 @@ public final class Upload {
     }
 
     /** The numbers of the chunks that the client has yet to send. */
-    public synchronized BitSet missing() {
-        return (BitSet) missing.clone();
+    public synchronized BitSet missingChunks() {
+        return (BitSet) missingChunks.clone();
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Upload {
     public void append(InputStream batch) {
         int bytesMax =
                 Math.max(ChunkBatch.CONTENT_BYTES_MAX, description.index().chunkBytes());
-        ByteBuf bytes = BufferPools.aligned(BufferPools.FILES, bytesMax, 0);
+        ByteBuf bytes = BufferPools.allocateAligned(BufferPools.FILES, bytesMax, 0);
         try {
             for (List<Integer> run : ChunkRuns.of(ChunkBatch.decode(batch, description, bytes), Integer.MAX_VALUE)) {
                 store(run.get(0), run.size(), bytes);
@@ -112,7 +112,7 @@ public final class Upload {
     }
 
     /** Stores the bytes at {@code from} if they have the digest of the chunk, and returns whether they matched. */
-    boolean offer(int chunk, byte[] data, int from) throws IOException {
+    boolean storeIfMatches(int chunk, byte[] data, int from) throws IOException {
         ChunkIndex index = description.index();
         if (!index.matches(chunk, data, from)) {
             return false;
@@ -130,13 +130,13 @@ public final class Upload {
         ByteBuf bytes = source.readSlice(
                 IntStream.range(first, first + count).map(index::length).sum());
         int newBytes = IntStream.range(first, first + count)
-                .filter(missing::get)
+                .filter(missingChunks::get)
                 .map(index::length)
                 .sum();
         if (newBytes > 0) {
-            diskClaim.write(newBytes);
+            diskClaim.beforeWrite(newBytes);
             file.write(index.offset(first), bytes);
-            missing.clear(first, first + count);
+            missingChunks.clear(first, first + count);
             touch();
         }
     }
@@ -147,11 +147,11 @@ public final class Upload {
      * @throws UploadException if chunks are missing, or the upload has been discarded
      */
     public synchronized Content open() {
-        if (!isDiscarded && !missing.isEmpty()) {
+        if (!isDiscarded && !missingChunks.isEmpty()) {
             throw new UploadException(
                     UploadException.Reason.INCOMPLETE,
-                    "the upload lacks " + missing.cardinality() + " of "
-                            + description.index().count() + " chunks; send them first");
+                    "the upload lacks " + missingChunks.cardinality() + " of "
+                            + description.index().chunkCount() + " chunks; send them first");
         }
         Content content = new Content(description.index().bytes());
         touch();
@@ -219,7 +219,7 @@ public final class Upload {
         }
 
         @Override
-        public void keep(FileMetadata metadata) {
+        public void keepAsReceived(FileMetadata metadata) {
             throw new IllegalStateException("an upload is never the copy of a recipient");
         }
 

@@ -101,9 +101,10 @@ public final class UploadCommands {
     private Stream<UploadStore.Base> bases(Caller caller, Purpose purpose, String name) {
         return switch (purpose) {
             case DEPLOY ->
-                deployments.versions(name, caller::hasEnvironment, caller::covers).stream()
+                deployments.versions(name, caller::hasEnvironment, caller::coversSelector).stream()
                         .map(base -> base::open);
-            case PUSH -> deployments.images(name, caller::covers).stream().map(base -> base::open);
+            case PUSH ->
+                deployments.images(name, caller::coversSelector).stream().map(base -> base::open);
             // Sent versions are retained by family, such as app-*.jar. A grant's pattern matches this literal text only
             // if the pattern matches every name of the family.
             case SEND ->
@@ -118,9 +119,10 @@ public final class UploadCommands {
         return store.get(owner(caller), id);
     }
 
-    /** See {@link Upload#append}. The result is {@link UploadStore#batchBytes}. */
+    /** See {@link Upload#append}. The result is {@link UploadStore#nextBatchBytes}. */
     public CompletionStage<Integer> append(Upload upload, InputStream batch) {
-        return CompletableFuture.runAsync(() -> upload.append(batch), blocking).thenApply(stored -> store.batchBytes());
+        return CompletableFuture.runAsync(() -> upload.append(batch), blocking)
+                .thenApply(stored -> store.nextBatchBytes());
     }
 
     /** See {@link UploadStore#remove}. */
@@ -181,7 +183,7 @@ public final class UploadCommands {
      */
     public CompletionStage<SendReport> send(
             Caller caller, String requestKey, String id, SendOptions options, Consumer<String> authorise) {
-        return sends.once(owner(caller), requestKey, () -> {
+        return sends.executeOnce(owner(caller), requestKey, () -> {
             Upload upload = get(caller, id, Purpose.SEND);
             authorise.accept(upload.description().label());
             return CompletableFuture.supplyAsync(() -> send(caller, upload, options), blocking);
@@ -225,7 +227,7 @@ public final class UploadCommands {
      */
     public CompletionStage<PushReport> push(
             Caller caller, String requestKey, String id, ImageRequest request, Consumer<String> authorise) {
-        return pushes.once(
+        return pushes.executeOnce(
                 owner(caller),
                 requestKey,
                 () -> withContent(

@@ -1,9 +1,9 @@
 package dev.banyan.server.admin.upload;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.tree.config.Durations;
@@ -59,7 +59,7 @@ public final class UploadStore implements AutoCloseable {
      * @throws UploadException if a limit is exceeded
      */
     public Upload begin(Upload.Owner owner, UploadDescription description, List<Base> bases) {
-        Upload upload = admit(owner, description);
+        Upload upload = resumeOrCreate(owner, description);
         List<Base> all = new ArrayList<>(bases);
         uploads.values().stream()
                 .filter(other -> !other.id().equals(upload.id())
@@ -71,7 +71,7 @@ public final class UploadStore implements AutoCloseable {
                 .limit(PARTIAL_BASES_MAX)
                 .forEach(other -> all.add(() -> Optional.of(other.getValue().openPartial())));
         for (Base base : all) {
-            if (!upload.missing().isEmpty()) {
+            if (!upload.missingChunks().isEmpty()) {
                 reuse(base, upload);
             }
         }
@@ -97,7 +97,7 @@ public final class UploadStore implements AutoCloseable {
         }
     }
 
-    private synchronized Upload admit(Upload.Owner owner, UploadDescription description) {
+    private synchronized Upload resumeOrCreate(Upload.Owner owner, UploadDescription description) {
         if (isClosed) {
             throw UploadException.unknown();
         }
@@ -108,20 +108,20 @@ public final class UploadStore implements AutoCloseable {
                     description.label() + " has " + bytes + " bytes, and the node accepts uploads of up to "
                             + limits.bytesMax() + " (" + UploadLimits.SETTING + ")");
         }
-        expire();
+        removeExpired();
         for (Upload earlier : uploads.values()) {
             if (earlier.owner().equals(owner) && earlier.description().equals(description)) {
                 earlier.touch();
                 return earlier;
             }
         }
-        requireSlot(owner.grant());
+        makeRoom(owner.grant());
         Upload upload = create(owner, description);
         uploads.put(upload.id(), upload);
         return upload;
     }
 
-    private void requireSlot(String grant) {
+    private void makeRoom(String grant) {
         List<Upload> own = uploads.values().stream()
                 .filter(upload -> upload.owner().grant().equals(grant))
                 .toList();
@@ -138,14 +138,14 @@ public final class UploadStore implements AutoCloseable {
                                         ? "the grant " + grant + " has " + UploadLimits.PER_GRANT_MAX
                                         : "the node has " + UploadLimits.TOTAL_MAX)
                                 + " uploads, which is the limit; retry when one has finished, or has been idle for "
-                                + Durations.text(UploadLimits.IDLE_TIMEOUT))));
+                                + Durations.format(UploadLimits.IDLE_TIMEOUT))));
     }
 
     private Upload create(Upload.Owner owner, UploadDescription description) {
         String id = UUID.randomUUID().toString();
-        Claim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
+        SpaceClaim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
-            diskClaim.require(description.index().bytes());
+            diskClaim.resize(description.index().bytes());
             // The size lets ScratchFile choose direct I/O. That suits a transfer, which reads whole chunks, but not
             // archives and deployments, which are read file by file.
             boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;
@@ -175,8 +175,8 @@ public final class UploadStore implements AutoCloseable {
     }
 
     /** The bytes of chunks that a client may put into its next batch. Concurrent uploads share the memory for batches. Does not block. */
-    int batchBytes() {
-        return uploads.size() > 1 ? ChunkBatch.CONTENT_BYTES : ChunkBatch.CONTENT_BYTES_MAX;
+    int nextBatchBytes() {
+        return uploads.size() > 1 ? ChunkBatch.BASIC_CONTENT_BYTES : ChunkBatch.CONTENT_BYTES_MAX;
     }
 
     /** Deletes an upload. Content that is open stays readable. Idempotent. */
@@ -186,7 +186,7 @@ public final class UploadStore implements AutoCloseable {
     }
 
     /** Deletes the uploads that have been idle for too long. The node calls it periodically. */
-    public void expire() {
+    public void removeExpired() {
         uploads.values().stream().filter(Upload::isExpired).toList().forEach(upload -> {
             LOG.info(
                     "deleting an expired upload of the grant {}", upload.owner().grant());

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan access create ci --names 'shop*' --where role=web --can deploy,push", "banyan access log"})
 public final class AccessCommand {
-    private static final String JSON = "Print the result as a JSON object.";
+    private static final String JSON_HELP = "Print the result as a JSON object.";
 
     private final Console console;
 
@@ -79,7 +79,7 @@ public final class AccessCommand {
                             names = {"-q", "--quiet"},
                             description = "Print only the token.")
                     boolean quiet,
-            @Option(names = "--json", description = JSON) boolean json) {
+            @Option(names = "--json", description = JSON_HELP) boolean json) {
         String secret = AccessDirectory.newSecret();
         Grant grant = grant(name, options, secret);
         RemoteSettings settings = settings();
@@ -92,12 +92,12 @@ public final class AccessCommand {
             console.makeOutPrivate();
         }
         store(grant, options, replace);
-        GrantReport report = GrantReport.of(grant, token.text());
+        GrantReport report = GrantReport.of(grant, token.encode());
         if (json) {
             console.printJson(report);
             return;
         }
-        console.print(token.text());
+        console.print(token.encode());
         if (!quiet) {
             console.note("grant " + name + " can " + joined(report.can()) + " " + joined(report.names()) + " on "
                     + members(report) + " through " + joined(settings.addresses())
@@ -131,14 +131,14 @@ public final class AccessCommand {
 
     private void store(Grant grant, GrantOptions options, boolean replace) {
         AccessDirectory directory = directory();
-        run(() -> directory.locked(() -> {
+        runIo(() -> directory.locked(() -> {
             Optional<Grant> former = directory.grant(grant.name());
             boolean exists = former.isPresent();
             if (exists && !replace) {
                 throw new CommandFailedException("the grant '" + grant.name()
                         + "' already exists; choose another name, or pass --replace, which invalidates its token");
             }
-            former.ifPresent(options::requireLimitsOf);
+            former.ifPresent(options::requireRestatedLimits);
             // The audit entry is written first, so that no grant exists without one.
             audit(
                     directory,
@@ -164,8 +164,8 @@ public final class AccessCommand {
                 "Expired grants are listed until you remove them. Tokens are never shown."
             },
             footer = {"banyan access list"})
-    void list(@Option(names = "--json", description = JSON) boolean json) {
-        List<Grant> grants = run(directory()::grants);
+    void list(@Option(names = "--json", description = JSON_HELP) boolean json) {
+        List<Grant> grants = runIo(directory()::grants);
         if (json) {
             console.printJson(Map.of(
                     "grants",
@@ -173,7 +173,7 @@ public final class AccessCommand {
             return;
         }
         if (grants.isEmpty()) {
-            console.note("no grants; create one with 'banyan access create" + node.typed() + "'");
+            console.note("no grants; create one with 'banyan access create" + node.asArguments() + "'");
             return;
         }
         Table table = new Table()
@@ -208,11 +208,11 @@ public final class AccessCommand {
             footer = {"banyan access remove ci"})
     void remove(@Parameters(paramLabel = "NAME", description = "The name of the grant.") String name) {
         AccessDirectory directory = directory();
-        run(() -> directory.locked(() -> {
+        runIo(() -> directory.locked(() -> {
             if (!directory.remove(name)) {
                 throw new CommandFailedException("there is no grant "
                         + (AccessToken.resembles(name) ? "with that name" : "'" + name + "'")
-                        + "; 'banyan access list" + node.typed() + "' shows the names");
+                        + "; 'banyan access list" + node.asArguments() + "' shows the names");
             }
             console.print("removed grant " + name);
             audit(directory, "remove grant", name, "");
@@ -238,11 +238,11 @@ public final class AccessCommand {
                             defaultValue = "100",
                             description = "Show the last N entries; 0 for all (default: ${DEFAULT-VALUE}).")
                     int limit,
-            @Option(names = "--json", description = JSON) boolean json) {
+            @Option(names = "--json", description = JSON_HELP) boolean json) {
         if (limit < 0) {
             throw CommandFailedException.usage("--limit must be at least 0, was " + limit);
         }
-        List<AuditEntry> matching = run(new AuditLog(directory())::entries).stream()
+        List<AuditEntry> matching = runIo(new AuditLog(directory())::entries).stream()
                 .filter(entry -> grant == null || entry.grant().equals(grant))
                 .filter(entry -> !refused || entry.result().equals(AuditEntry.REFUSED))
                 .toList();
@@ -259,12 +259,13 @@ public final class AccessCommand {
 
     private static String line(AuditEntry entry) {
         return Instant.ofEpochMilli(entry.timeMillis()).truncatedTo(ChronoUnit.SECONDS) + " " + entry.result() + " "
-                + entry.action() + part(" ", entry.name()) + part(" in ", entry.environment())
-                + part(" by ", entry.subject()) + part(" from ", entry.address()) + part(", grant ", entry.grant())
-                + part(", job ", entry.job()) + part(": ", entry.detail());
+                + entry.action() + prefixed(" ", entry.name()) + prefixed(" in ", entry.environment())
+                + prefixed(" by ", entry.subject()) + prefixed(" from ", entry.address())
+                + prefixed(", grant ", entry.grant())
+                + prefixed(", job ", entry.job()) + prefixed(": ", entry.detail());
     }
 
-    private static String part(String lead, String text) {
+    private static String prefixed(String lead, String text) {
         return text.isEmpty() ? "" : lead + text;
     }
 
@@ -287,7 +288,7 @@ public final class AccessCommand {
     }
 
     private Section banyanSettings() {
-        node.explainMissingNode();
+        node.checkMissingConfig();
         Config config = node.settings().config();
         Enrolment.requireJoined(config);
         return Section.at(Enrolment.complete(config), "banyan");
@@ -304,7 +305,7 @@ public final class AccessCommand {
         settings.requireCertificates(banyan);
         SecuritySettings.Files files =
                 SecuritySettings.from(banyan.section("security")).credentials().orElseThrow();
-        return run(() -> RemoteCertificates.load(
+        return runIo(() -> RemoteCertificates.load(
                 settings,
                 directory(),
                 new RemoteCertificates.NodeIdentity(
@@ -313,7 +314,7 @@ public final class AccessCommand {
                         PemFile.readCertificates(files.trusted()))));
     }
 
-    private static <T> T run(AccessDirectory.Change<T> work) {
+    private static <T> T runIo(AccessDirectory.Change<T> work) {
         try {
             return work.run();
         } catch (FileSystemException e) {

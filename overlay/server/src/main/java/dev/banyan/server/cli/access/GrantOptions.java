@@ -146,22 +146,24 @@ final class GrantOptions {
     }
 
     /** Fails the command if the replacement of a grant would lose one of its limits because an option was omitted. */
-    void requireLimitsOf(Grant former) {
+    void requireRestatedLimits(Grant former) {
         List<String> formerEnvironments = former.permissions().environments();
         if (environments == null && !formerEnvironments.contains("*")) {
-            throw omitted(
+            throw omittedOptionError(
                     former, "is limited to " + String.join(",", formerEnvironments), "--environments", "'*' for all");
         }
         ImageRetention retention = former.permissions().retention();
         if (pins.isEmpty() && retention != null && !retention.pin().isEmpty()) {
-            throw omitted(former, "pins " + String.join(",", retention.pin()), "--pin", "'none' for no further tags");
+            throw omittedOptionError(
+                    former, "pins " + String.join(",", retention.pin()), "--pin", "'none' for no further tags");
         }
         if (ttl == null && former.expiresMillis() != 0) {
-            throw omitted(former, "has an expiry", "--ttl", "'none' for no expiry");
+            throw omittedOptionError(former, "has an expiry", "--ttl", "'none' for no expiry");
         }
     }
 
-    private static CommandFailedException omitted(Grant former, String limit, String option, String unlimited) {
+    private static CommandFailedException omittedOptionError(
+            Grant former, String limit, String option, String unlimited) {
         return CommandFailedException.usage("the grant '" + former.name() + "' " + limit
                 + ", and was not replaced; pass " + option + " again, with " + unlimited);
     }
@@ -190,7 +192,7 @@ final class GrantOptions {
                     .add(claim.substring(equals + 1));
         }
         OidcTrust trust = new OidcTrust(HostedIssuer.urlOf(issuer), audience == null ? "banyan" : audience, required);
-        HostedIssuer.requireProject(trust);
+        HostedIssuer.requireOwnerClaim(trust);
         return Optional.of(trust);
     }
 }

@@ -45,7 +45,7 @@ record HostedIssuer(String name, String url, List<String> ownerClaims) {
     }
 
     /** Throws an {@link IllegalArgumentException} if other customers of a hosted issuer could use the grant. */
-    static void requireProject(OidcTrust trust) {
+    static void requireOwnerClaim(OidcTrust trust) {
         for (HostedIssuer hosted : ALL) {
             if (hosted.url.equals(trust.issuer())
                     && trust.claims().entrySet().stream()

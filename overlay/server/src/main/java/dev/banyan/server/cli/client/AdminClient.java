@@ -71,13 +71,13 @@ public final class AdminClient {
      *
      * @param limit empty or zero for no limit; a command passes zero if it does not wait for its operation to finish
      */
-    public void waitAtMost(Optional<Duration> limit) {
-        connection.waitAtMost(limit);
+    public void setWaitLimit(Optional<Duration> limit) {
+        connection.setWaitLimit(limit);
     }
 
-    /** The part of the limit given to {@link #waitAtMost} that remains for waiting until the operation finishes. */
-    public Optional<Duration> remaining(Optional<Duration> limit) {
-        return connection.remaining(limit);
+    /** The part of the limit given to {@link #setWaitLimit} that remains for waiting until the operation finishes. */
+    public Optional<Duration> remainingWait(Optional<Duration> limit) {
+        return connection.remainingWait(limit);
     }
 
     public TransferClient transfers() {
@@ -180,7 +180,7 @@ public final class AdminClient {
     }
 
     /** Returns how a member chose its parent. */
-    public WhyReport why(String member) {
+    public WhyReport explainParent(String member) {
         return connection.get("/v1/members/" + UrlText.segment(member) + "/why", WhyReport.class);
     }
 

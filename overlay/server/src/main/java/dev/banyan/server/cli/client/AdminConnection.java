@@ -30,20 +30,20 @@ abstract class AdminConnection {
 
     private record EmptyBody() {}
 
-    /** The name under which this node knows an image; see {@link PushedName#onPort}. */
-    PushedName imageName(PushedName typed) {
+    /** The name under which this node knows an image; see {@link PushedName#withoutRemoteAddress}. */
+    PushedName nameOnNode(PushedName typed) {
         return typed;
     }
 
-    /** See {@link AdminClient#waitAtMost}. */
-    void waitAtMost(Optional<Duration> limit) {
+    /** See {@link AdminClient#setWaitLimit}. */
+    void setWaitLimit(Optional<Duration> limit) {
         if (limit.isPresent() && !limit.get().isZero()) {
-            remote().ifPresent(remote -> remote.retries().limitTo(limit.get()));
+            remote().ifPresent(remote -> remote.retries().setTimeLimit(limit.get()));
         }
     }
 
-    /** See {@link AdminClient#remaining}. */
-    Optional<Duration> remaining(Optional<Duration> limit) {
+    /** See {@link AdminClient#remainingWait}. */
+    Optional<Duration> remainingWait(Optional<Duration> limit) {
         return remote().flatMap(remote -> remote.retries().remaining())
                 .map(left -> left.toMillis() < 1 ? Duration.ofMillis(1) : left)
                 .or(() -> limit);
@@ -119,7 +119,7 @@ abstract class AdminConnection {
     abstract Response exchange(String target, @Nullable Object body) throws IOException;
 
     /** Sends a GET whose response the node may delay until it has a final result, but by at most {@code wait} (whole seconds). */
-    Response getWithin(String target, Duration wait) throws IOException {
+    Response longPoll(String target, Duration wait) throws IOException {
         return exchange(target, null);
     }
 
@@ -148,11 +148,11 @@ abstract class AdminConnection {
      * @param name describes the stream in error messages
      * @throws CommandFailedException with an {@link IOException} as its cause if the failure is transient
      */
-    LineStream lines(String target, String name, Map<String, String> headers) {
+    LineStream openLineStream(String target, String name, Map<String, String> headers) {
         throw localOnly();
     }
 
-    WebSocket webSocket(String target, WebSocket.Listener listener) {
+    WebSocket openWebSocket(String target, WebSocket.Listener listener) {
         throw localOnly();
     }
 

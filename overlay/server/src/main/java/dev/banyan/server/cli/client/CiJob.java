@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The CI job that runs this command, as its environment variables describe it. */
 record CiJob(Map<String, String> environment) {
-    private static final String ID_TOKEN = "BANYAN_ID_TOKEN";
+    private static final String ID_TOKEN_VARIABLE = "BANYAN_ID_TOKEN";
     private static final int URL_CHARS_MAX = 200;
-    private static final Pattern NOT_IN_HEADER = Pattern.compile("[^ -~]+");
+    private static final Pattern NOT_PRINTABLE_ASCII = Pattern.compile("[^ -~]+");
 
     record GitHubToken(@Nullable String value) {}
 
@@ -24,16 +24,16 @@ record CiJob(Map<String, String> environment) {
     }
 
     /** The URL or ID of the job, as the value of a header; empty outside CI. */
-    Optional<String> url() {
+    Optional<String> urlOrId() {
         return variable("BANYAN_JOB")
-                .or(this::gitHubRun)
+                .or(this::gitHubRunUrl)
                 .or(() -> variable("CI_JOB_URL"))
                 .or(() -> variable("BUILD_URL"))
-                .map(text -> NOT_IN_HEADER.matcher(text).replaceAll(other -> UrlText.encoded(other.group())))
+                .map(text -> NOT_PRINTABLE_ASCII.matcher(text).replaceAll(other -> UrlText.encoded(other.group())))
                 .map(text -> text.substring(0, Math.min(text.length(), URL_CHARS_MAX)));
     }
 
-    private Optional<String> gitHubRun() {
+    private Optional<String> gitHubRunUrl() {
         return variable("GITHUB_RUN_ID")
                 .flatMap(run -> variable("GITHUB_REPOSITORY")
                         .map(repository -> variable("GITHUB_SERVER_URL").orElse("https://github.com") + "/" + repository
@@ -47,7 +47,7 @@ record CiJob(Map<String, String> environment) {
      * @throws CommandFailedException if the job has no ID token
      */
     String idToken(String grant, Consumer<String> notes) throws IOException {
-        Optional<String> given = variable(ID_TOKEN);
+        Optional<String> given = variable(ID_TOKEN_VARIABLE);
         if (given.isPresent()) {
             return given.get();
         }
@@ -56,24 +56,25 @@ record CiJob(Map<String, String> environment) {
         if (url.isEmpty() || bearer.isEmpty()) {
             throw CommandFailedException.usage(
                     "the grant " + grant + " needs the ID token of a CI job; in GitHub Actions, add 'permissions:"
-                            + " id-token: write' to the job; elsewhere, put the ID token into " + ID_TOKEN);
+                            + " id-token: write' to the job; elsewhere, put the ID token into " + ID_TOKEN_VARIABLE);
         }
-        return fromGitHub(
+        return requestGitHubToken(
                 new URL(url.get()), bearer.get(), environment.getOrDefault("BANYAN_ID_AUDIENCE", "banyan"), notes);
     }
 
-    private String fromGitHub(URL url, String bearer, String audience, Consumer<String> notes) throws IOException {
+    private String requestGitHubToken(URL url, String bearer, String audience, Consumer<String> notes)
+            throws IOException {
         String target =
                 url.toExternalForm() + (url.getQuery() == null ? "?" : "&") + "audience=" + UrlText.encoded(audience);
         Response response;
         try {
-            response = new HttpsRoute(url, Optional.empty(), environment, notes)
+            response = new HttpsEndpoint(url, Optional.empty(), environment, notes)
                     .send(
-                            new HttpsRoute.Request(
+                            new HttpsEndpoint.Request(
                                     "GET", target, Map.of("Authorization", "Bearer " + bearer), new byte[0]),
-                            HttpsRoute.READ_TIMEOUT);
+                            HttpsEndpoint.READ_TIMEOUT);
         } catch (IOException e) {
-            throw new IOException("no ID token from " + url.getHost() + ": " + HttpsRoute.describe(e), e);
+            throw new IOException("no ID token from " + url.getHost() + ": " + HttpsEndpoint.describe(e), e);
         }
         String refusal = url.getHost() + " issued no ID token (HTTP " + response.status() + ")";
         if (response.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {

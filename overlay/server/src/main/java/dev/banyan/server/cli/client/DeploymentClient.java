@@ -37,7 +37,7 @@ public final class DeploymentClient {
     }
 
     /** Returns a client for one environment, or this client if the name is null. */
-    public DeploymentClient in(@Nullable String environmentName) {
+    public DeploymentClient inEnvironment(@Nullable String environmentName) {
         return environmentName == null ? this : new DeploymentClient(connection, Optional.of(environmentName));
     }
 
@@ -45,26 +45,27 @@ public final class DeploymentClient {
         return "/v1/deployments/" + UrlText.segment(name);
     }
 
-    private String query() {
+    private String environmentQuery() {
         return environment
                 .map(environmentName -> "?environment=" + UrlText.segment(environmentName))
                 .orElse("");
     }
 
     /** A deployment or a promotion that has not been sent. {@code start} sends the real request, and {@code plan} sends a dry run. */
-    public record Rollout(Supplier<DeploymentReport> start, Supplier<DeploymentPlan> plan) {}
+    public record PreparedRollout(Supplier<DeploymentReport> start, Supplier<DeploymentPlan> plan) {}
 
-    private Rollout postedRollout(String path, Record request, Record dryRun) {
-        return new Rollout(
-                () -> connection.postDeferred(path + query(), request, DeploymentReport.class),
-                () -> connection.postDeferred(path + query(), dryRun, DeploymentPlan.class));
+    private PreparedRollout postedRollout(String path, Record request, Record dryRun) {
+        return new PreparedRollout(
+                () -> connection.postDeferred(path + environmentQuery(), request, DeploymentReport.class),
+                () -> connection.postDeferred(path + environmentQuery(), dryRun, DeploymentPlan.class));
     }
 
     /** Uploads the content and requests its deployment. The node keeps the upload of a dry run for the real deployment. */
     private <T> T upload(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
-        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, query(), name)
+        return new Uploader(
+                        connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, environmentQuery(), name)
                 .execute(
-                        () -> UploadSource.version(file, options.directory()),
+                        () -> UploadSource.forDeployment(file, options.directory()),
                         content -> List.of(name),
                         "/v1/deploy",
                         id -> DeployUploadRequest.of(id, name, options, dryRun),
@@ -72,10 +73,10 @@ public final class DeploymentClient {
     }
 
     /** Prepares a deployment. The path must be absolute. A remote node receives the content as an upload. */
-    public Rollout deployment(Path file, String name, DeployOptions options) {
+    public PreparedRollout prepareDeployment(Path file, String name, DeployOptions options) {
         if (isRemote()) {
-            DeployOptions remote = withImageNames(options);
-            return new Rollout(
+            DeployOptions remote = withImageNamesOnNode(options);
+            return new PreparedRollout(
                     () -> upload(file, name, remote, false, DeploymentReport.class),
                     () -> upload(file, name, remote, true, DeploymentPlan.class));
         }
@@ -86,20 +87,20 @@ public final class DeploymentClient {
     }
 
     /** Prepares a promotion to this client's environment. */
-    public Rollout promotion(String name, String from, Optional<String> version, DeployOptions given) {
-        DeployOptions options = withImageNames(given);
+    public PreparedRollout preparePromotion(String name, String from, Optional<String> version, DeployOptions given) {
+        DeployOptions options = withImageNamesOnNode(given);
         return postedRollout(
                 path(name) + "/promote",
                 PromoteRequest.of(from, version, options, false),
                 PromoteRequest.of(from, version, options, true));
     }
 
-    private DeployOptions withImageNames(DeployOptions options) {
+    private DeployOptions withImageNamesOnNode(DeployOptions options) {
         return options.images()
                 .filter(names -> isRemote())
                 .map(names -> options.withImages(names.stream()
                         .map(name ->
-                                connection.imageName(PushedName.parse(name)).toString())
+                                connection.nameOnNode(PushedName.parse(name)).toString())
                         .toList()))
                 .orElse(options);
     }
@@ -110,11 +111,13 @@ public final class DeploymentClient {
     }
 
     public List<DeploymentReport> list() {
-        return connection.get("/v1/deployments" + query(), Listed.class).deployments();
+        return connection
+                .get("/v1/deployments" + environmentQuery(), Listed.class)
+                .deployments();
     }
 
     public DeploymentReport status(String name) {
-        return connection.get(path(name) + query(), DeploymentReport.class);
+        return connection.get(path(name) + environmentQuery(), DeploymentReport.class);
     }
 
     /** Returns the current state of the generation that {@code earlier} describes. */
@@ -124,7 +127,7 @@ public final class DeploymentClient {
     }
 
     public DeploymentHistory history(String name) {
-        return connection.get(path(name) + "/history" + query(), DeploymentHistory.class);
+        return connection.get(path(name) + "/history" + environmentQuery(), DeploymentHistory.class);
     }
 
     /** Whether the name is deployed. False also if the node is too old to know deployments. */
@@ -143,14 +146,14 @@ public final class DeploymentClient {
     }
 
     /** The current generation; empty unless the name is deployed. */
-    public Optional<GenerationLine> head(String name) {
+    public Optional<GenerationLine> currentGeneration(String name) {
         return findHistory(name)
                 .filter(DeploymentHistory::deployed)
                 .map(history -> history.generations().get(0));
     }
 
     private Optional<DeploymentHistory> findHistory(String name) {
-        return find(path(name) + "/history" + query(), DeploymentHistory.class);
+        return find(path(name) + "/history" + environmentQuery(), DeploymentHistory.class);
     }
 
     private <T> Optional<T> find(String path, Class<T> type) {
@@ -162,6 +165,6 @@ public final class DeploymentClient {
 
     /** Executes {@code pause}, {@code resume}, {@code rollback}, {@code verify}, {@code repair} or {@code remove}. */
     public DeploymentReport command(String name, String verb, Record request) {
-        return connection.postDeferred(path(name) + "/" + verb + query(), request, DeploymentReport.class);
+        return connection.postDeferred(path(name) + "/" + verb + environmentQuery(), request, DeploymentReport.class);
     }
 }

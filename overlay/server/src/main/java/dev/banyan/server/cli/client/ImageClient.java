@@ -72,7 +72,7 @@ public final class ImageClient {
 
     /** The name under which the node knows an image. */
     public PushedName name(PushedName typed) {
-        return connection.imageName(typed);
+        return connection.nameOnNode(typed);
     }
 
     public List<ImageLine> list() {

@@ -40,11 +40,11 @@ public final class LineStream {
 
     /** As {@link #forEach(Handler)}, and runs {@code onIdle} whenever all lines that have arrived are handled. */
     public boolean forEach(Handler handler, Runnable onIdle) {
-        return forEachWithEmpty(line -> line.isEmpty() || handler.handle(line), onIdle);
+        return forEachIncludingEmpty(line -> line.isEmpty() || handler.handle(line), onIdle);
     }
 
     /** As {@link #forEach(Handler, Runnable)}, but includes the empty lines. */
-    public boolean forEachWithEmpty(Handler handler, Runnable onIdle) {
+    public boolean forEachIncludingEmpty(Handler handler, Runnable onIdle) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!handler.handle(line)) {

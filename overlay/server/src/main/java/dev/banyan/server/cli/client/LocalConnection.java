@@ -63,7 +63,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    Response getWithin(String target, Duration wait) throws IOException {
+    Response longPoll(String target, Duration wait) throws IOException {
         return request(target, token(), null, Map.of("Prefer", "wait=" + wait.toSeconds()));
     }
 
@@ -121,7 +121,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     private static HttpTimeoutException timedOut() {
-        return new HttpTimeoutException("timed out after " + Durations.text(RESPONSE_TIMEOUT));
+        return new HttpTimeoutException("timed out after " + Durations.format(RESPONSE_TIMEOUT));
     }
 
     @Override
@@ -129,8 +129,7 @@ final class LocalConnection extends AdminConnection {
         try {
             Response response = put(target, content);
             return switch (response.status()) {
-                case HttpURLConnection.HTTP_BAD_METHOD ->
-                    type.cast(uploadToPreviousRelease(target, content, errorPrefix));
+                case HttpURLConnection.HTTP_BAD_METHOD -> type.cast(uploadOverWebSocket(target, content, errorPrefix));
                 case HttpURLConnection.HTTP_CONFLICT ->
                     throw new IOException(
                             Json.read(response.body(), ErrorBody.class).error());
@@ -142,24 +141,24 @@ final class LocalConnection extends AdminConnection {
     }
 
     /** Uploads over a WebSocket, as a node of 0.3.0 requires. After a package upgrade, such a node runs until it is restarted. */
-    private Object uploadToPreviousRelease(String target, InputStream content, String errorPrefix) {
+    private Object uploadOverWebSocket(String target, InputStream content, String errorPrefix) {
         record Result(
                 @Nullable SendReport sent,
                 @Nullable PushReport pushed,
                 @Nullable String error) {}
-        MessageSocket.Messages parts = sink -> {
+        WebSocketUpload.MessageSource parts = sink -> {
             for (byte[] part = content.readNBytes(PART_BYTES); part.length > 0; part = content.readNBytes(PART_BYTES)) {
                 sink.accept(part);
             }
         };
-        MessageSocket.ReportParser<Object> parser = json -> {
+        WebSocketUpload.ReportParser<Object> parser = json -> {
             Result result = Json.read(json, Result.class);
             if (result.error() != null) {
                 throw new IOException(result.error());
             }
             return result.sent() != null ? result.sent() : result.pushed();
         };
-        return MessageSocket.send(this, target, parts, parser, errorPrefix);
+        return WebSocketUpload.send(this, target, parts, parser, errorPrefix);
     }
 
     Response put(String target, InputStream content) throws IOException {
@@ -183,7 +182,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    LineStream lines(String target, String name, Map<String, String> headers) {
+    LineStream openLineStream(String target, String name, Map<String, String> headers) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(uri(target)).header("Authorization", "Bearer " + token());
         headers.forEach(builder::header);
         HttpRequest request = builder.GET().build();
@@ -210,7 +209,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    WebSocket webSocket(String target, WebSocket.Listener listener) {
+    WebSocket openWebSocket(String target, WebSocket.Listener listener) {
         URI uri = URI.create("ws" + uri(target).toString().substring("http".length()));
         CompletableFuture<WebSocket> opening = streamingClient()
                 .newWebSocketBuilder()

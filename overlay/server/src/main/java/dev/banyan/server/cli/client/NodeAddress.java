@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
  * @param tokenFile the file to which the node writes its admin token
  */
 public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
-    private static final String HOST = "banyan.admin.host";
-    private static final String PORT = "banyan.admin.port";
-    private static final String STATE_DIRECTORY = "banyan.state-directory";
+    private static final String HOST_KEY = "banyan.admin.host";
+    private static final String PORT_KEY = "banyan.admin.port";
+    private static final String STATE_DIRECTORY_KEY = "banyan.state-directory";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^\\s:/]+):[0-9]{1,5}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
@@ -39,17 +39,17 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
      */
     public static NodeAddress find(Path config, List<String> overrides) {
         Config settings = overrides.isEmpty()
-                ? NodeConfig.glance(config)
+                ? NodeConfig.readQuickly(config)
                 : NodeConfig.load(config, overrides).config();
-        String state = settings.getString(STATE_DIRECTORY);
+        String state = settings.getString(STATE_DIRECTORY_KEY);
         if (state.isEmpty()) {
-            throw new ConfigException.Generic(config + ": " + STATE_DIRECTORY
+            throw new ConfigException.Generic(config + ": " + STATE_DIRECTORY_KEY
                     + " is not set; set it, because commands read the admin token from that directory");
         }
-        int port = settings.getInt(PORT);
+        int port = settings.getInt(PORT_KEY);
         String address = port == 0
                 ? recordedAddress(config, Path.of(state, "admin.address"))
-                : connectableHost(settings.getString(HOST)) + ":" + port;
+                : connectableHost(settings.getString(HOST_KEY)) + ":" + port;
         return new NodeAddress(config, address, Path.of(state, "admin.token"));
     }
 
@@ -57,13 +57,14 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     private static String connectableHost(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
-            return inUrl(address.isAnyLocalAddress() ? LOOPBACK : host);
+            return bracketIfIpv6(address.isAnyLocalAddress() ? LOOPBACK : host);
         } catch (UnknownHostException e) {
-            throw new CommandFailedException(HOST + ": cannot resolve the host '" + host + "'; use an IP address", e);
+            throw new CommandFailedException(
+                    HOST_KEY + ": cannot resolve the host '" + host + "'; use an IP address", e);
         }
     }
 
-    private static String inUrl(String host) {
+    private static String bracketIfIpv6(String host) {
         return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 

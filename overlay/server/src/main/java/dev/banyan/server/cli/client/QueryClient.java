@@ -29,7 +29,7 @@ public final class QueryClient {
     public AnswersReport ask(String topic, String text, Duration timeout, List<String> to) {
         if (timeout.toMillis() > Integer.MAX_VALUE) {
             throw new CommandFailedException(
-                    "the timeout of " + Durations.text(timeout) + " is too long; reduce --timeout");
+                    "the timeout of " + Durations.format(timeout) + " is too long; reduce --timeout");
         }
         QueryRequest request =
                 new QueryRequest(text, Optional.of(Math.toIntExact(timeout.toMillis())), RecipientFields.of(to));
@@ -47,7 +47,7 @@ public final class QueryClient {
      */
     public LineStream listen(String topic, List<String> from) {
         String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));
-        return connection.lines(path(topic) + parameter, "the query stream", Map.of());
+        return connection.openLineStream(path(topic) + parameter, "the query stream", Map.of());
     }
 
     /** Responds to a query from {@link #listen}. */

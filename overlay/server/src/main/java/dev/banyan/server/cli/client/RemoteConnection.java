@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to a node's remote port. Retries requests, with the same idempotency key, while the node is unreachable or busy. Thread-safe. */
 final class RemoteConnection extends AdminConnection {
-    private static final String ACCESS = "/v1/access";
+    private static final String ACCESS_PATH = "/v1/access";
     private static final int SMALL_BODY_BYTES = 16 * 1024;
-    private static final String BUSY = "busy";
+    private static final String BUSY_CODE = "busy";
 
     /** Request timeout, too many requests, and the failures of a restarting node or of a gateway in front of it. */
-    private static final Set<Integer> TRANSIENT = Set.of(408, 429, 502, 503, 504);
+    private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429, 502, 503, 504);
 
     /** The error codes of transient failures that the node reports in the body, after it has sent a success status. */
     private static final Set<String> TRANSIENT_CODES = Set.of("unavailable", UploadException.Reason.TOO_MANY.code());
@@ -74,8 +74,8 @@ final class RemoteConnection extends AdminConnection {
     }
 
     @Override
-    PushedName imageName(PushedName typed) {
-        return typed.onPort(addresses);
+    PushedName nameOnNode(PushedName typed) {
+        return typed.withoutRemoteAddress(addresses);
     }
 
     RetryPolicy retries() {
@@ -98,7 +98,7 @@ final class RemoteConnection extends AdminConnection {
 
     @Override
     Path stateFile(String name) {
-        StoredLogin login = StoredLogin.in(console.environment());
+        StoredLogin login = StoredLogin.locate(console.environment());
         try {
             login.createDirectory();
         } catch (IOException e) {
@@ -115,13 +115,13 @@ final class RemoteConnection extends AdminConnection {
     @Override
     Response exchange(String target, @Nullable Object body) {
         return body == null
-                ? send(new HttpsRoute.Request("GET", target, Map.of(), new byte[0]))
+                ? send(new HttpsEndpoint.Request("GET", target, Map.of(), new byte[0]))
                 : post(target, (Record) body, newRequestKey());
     }
 
     /** Posts JSON. Of all requests with the same key, the node executes only one. */
     Response post(String target, Record body, String requestKey) {
-        return send(new HttpsRoute.Request(
+        return send(new HttpsEndpoint.Request(
                 "POST",
                 target,
                 Map.of("Content-Type", "application/json", "Idempotency-Key", requestKey),
@@ -129,24 +129,24 @@ final class RemoteConnection extends AdminConnection {
     }
 
     /** Returns the first response that is neither a transient failure nor a request to wait. */
-    Response send(HttpsRoute.Request request) {
+    Response send(HttpsEndpoint.Request request) {
         while (true) {
             Response response;
             try {
                 response = attempt(request);
             } catch (IOException e) {
-                if (isPermanent(e) || !retries.awaitRecovery(HttpsRoute.describe(e))) {
+                if (isPermanent(e) || !retries.awaitRecovery(HttpsEndpoint.describe(e))) {
                     throw unreachable(e);
                 }
                 continue;
             }
             Failure failure = Failure.in(response);
-            if (BUSY.equals(failure.code())) {
-                retries.responded();
+            if (BUSY_CODE.equals(failure.code())) {
+                retries.recordResponse();
                 retries.awaitTurn(String.valueOf(failure.error()));
-            } else if (!TRANSIENT.contains(response.status())
+            } else if (!TRANSIENT_STATUSES.contains(response.status())
                     && !TRANSIENT_CODES.contains(String.valueOf(failure.code()))) {
-                retries.responded();
+                retries.recordResponse();
                 return response;
             } else if (!retries.awaitRecovery(address() + " is unavailable ("
                     + Objects.requireNonNullElse(failure.error(), "HTTP " + response.status()) + ")")) {
@@ -159,12 +159,12 @@ final class RemoteConnection extends AdminConnection {
      * Sends the request once. A node that rejects the token closes the connection without reading a large body, and its response is
      * lost. If a large request fails, a small request therefore checks the token.
      */
-    private Response attempt(HttpsRoute.Request request) throws IOException {
+    private Response attempt(HttpsEndpoint.Request request) throws IOException {
         try {
             return transport.send(request);
         } catch (IOException e) {
             if (request.body().length > SMALL_BODY_BYTES) {
-                Response probe = transport.send(new HttpsRoute.Request("GET", ACCESS, Map.of(), new byte[0]));
+                Response probe = transport.send(new HttpsEndpoint.Request("GET", ACCESS_PATH, Map.of(), new byte[0]));
                 if (probe.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                     return probe;
                 }
@@ -175,7 +175,7 @@ final class RemoteConnection extends AdminConnection {
 
     /** Fails unless the node accepts the token. */
     void authenticate() {
-        get(ACCESS, Map.class);
+        get(ACCESS_PATH, Map.class);
     }
 
     private static boolean isPermanent(IOException failure) {
@@ -224,7 +224,7 @@ final class RemoteConnection extends AdminConnection {
     @Override
     CommandFailedException unreachable(IOException e) {
         return new CommandFailedException(
-                HttpsRoute.describe(e)
+                HttpsEndpoint.describe(e)
                         + (isPermanent(e)
                                 ? ""
                                 : "; check that the node runs and that its remote port is open to this machine, or set HTTPS_PROXY"),

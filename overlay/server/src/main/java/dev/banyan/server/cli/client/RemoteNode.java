@@ -17,11 +17,11 @@ public final class RemoteNode {
     }
 
     /** Parses a token, or throws a {@link CommandFailedException} that names the token's source but does not contain the token. */
-    public static AccessToken parse(String text, String source) {
+    public static AccessToken parseToken(String text, String source) {
         try {
             return AccessToken.parse(text);
         } catch (IllegalArgumentException e) {
-            String problem = JoinToken.resembles(text)
+            String problem = JoinToken.looksLikeToken(text)
                     ? "this is a join token, which adds a node to the cluster; create an access token with 'banyan access create' on the node with the remote port"
                     : e.getMessage();
             throw CommandFailedException.usage("cannot use " + source + ": " + problem);

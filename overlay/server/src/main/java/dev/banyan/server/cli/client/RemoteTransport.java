@@ -47,7 +47,7 @@ final class RemoteTransport {
     private final CiJob job;
     private final Supplier<Duration> readTimeout;
     private final Consumer<String> notes;
-    private final List<HttpsRoute> routes = new ArrayList<>();
+    private final List<HttpsEndpoint> routes = new ArrayList<>();
 
     /** The index of the route that has responded last. */
     private volatile int preferred;
@@ -68,7 +68,7 @@ final class RemoteTransport {
                 token.pin().clientContext(authorities(environment)).getSocketFactory();
         for (String address : token.addresses()) {
             try {
-                routes.add(new HttpsRoute(new URL("https://" + address), Optional.of(tls), environment, notes));
+                routes.add(new HttpsEndpoint(new URL("https://" + address), Optional.of(tls), environment, notes));
             } catch (MalformedURLException e) {
                 throw new CommandFailedException(
                         "the token has the invalid address '" + address + "'; create another token", e);
@@ -96,14 +96,14 @@ final class RemoteTransport {
     }
 
     /** Returns the response, whatever its status. If a session cannot be created, returns the node's refusal of the session. */
-    Response send(HttpsRoute.Request request) throws IOException {
+    Response send(HttpsEndpoint.Request request) throws IOException {
         for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
             Optional<Response> refusal = ensureSession();
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             String used = credential();
-            Response response = sendToAnyAddress(request.with("Authorization", "Bearer " + used));
+            Response response = sendToAnyAddress(request.withHeader("Authorization", "Bearer " + used));
             if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED || !mayRenew) {
                 return response;
             }
@@ -113,7 +113,7 @@ final class RemoteTransport {
 
     /** The bearer token, which is a secret. For an OIDC grant, it is the session token once a request has succeeded. */
     synchronized String credential() {
-        return session == null ? token.text() : session;
+        return session == null ? token.encode() : session;
     }
 
     private synchronized void forgetSession(String expired) {
@@ -128,7 +128,7 @@ final class RemoteTransport {
             return Optional.empty();
         }
         String jwt = job.idToken(token.grant(), notes);
-        Response response = sendToAnyAddress(new HttpsRoute.Request(
+        Response response = sendToAnyAddress(new HttpsEndpoint.Request(
                 "POST",
                 "/v1/sessions",
                 Map.of("Content-Type", "application/json"),
@@ -140,22 +140,22 @@ final class RemoteTransport {
         return Optional.empty();
     }
 
-    private Response sendToAnyAddress(HttpsRoute.Request request) throws UnreachableException {
-        HttpsRoute.Request named =
-                job.url().map(url -> request.with("Banyan-Job", url)).orElse(request);
+    private Response sendToAnyAddress(HttpsEndpoint.Request request) throws UnreachableException {
+        HttpsEndpoint.Request named =
+                job.urlOrId().map(url -> request.withHeader("Banyan-Job", url)).orElse(request);
         List<String> failures = new ArrayList<>();
         boolean isPermanent = true;
         int first = preferred;
         for (int attempt = 0; attempt < routes.size(); attempt++) {
             int index = (first + attempt) % routes.size();
-            HttpsRoute route = routes.get(index);
+            HttpsEndpoint route = routes.get(index);
             try {
                 Response response = route.send(named, readTimeout.get());
                 preferred = index;
                 return response;
             } catch (IOException e) {
-                failures.add(route.address() + " (" + HttpsRoute.describe(e) + ")");
-                isPermanent &= HttpsRoute.isPermanent(e);
+                failures.add(route.address() + " (" + HttpsEndpoint.describe(e) + ")");
+                isPermanent &= HttpsEndpoint.isPermanent(e);
             }
         }
         throw new UnreachableException("cannot reach " + String.join(" or ", failures), isPermanent);

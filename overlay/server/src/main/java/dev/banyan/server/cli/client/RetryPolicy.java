@@ -30,7 +30,7 @@ final class RetryPolicy {
     private final Consumer<String> notes;
 
     // Guarded by this object.
-    private Optional<Duration> timeout = Optional.empty();
+    private Optional<Duration> timeLimit = Optional.empty();
     private Optional<Long> outageStartNanos = Optional.empty();
     private Optional<Long> outageEndNanos = Optional.empty();
     private Optional<Long> startNanos = Optional.empty();
@@ -45,8 +45,8 @@ final class RetryPolicy {
     }
 
     /** Limits the total time for uploading and waiting in the node's queue. The limit also caps the retries while the node is unreachable. */
-    synchronized void limitTo(Duration limit) {
-        timeout = Optional.of(limit);
+    synchronized void setTimeLimit(Duration limit) {
+        timeLimit = Optional.of(limit);
         startNanos = Optional.empty();
     }
 
@@ -59,14 +59,15 @@ final class RetryPolicy {
 
     /** The part of the limit that is left, which is negative once it has passed; empty without a limit. */
     synchronized Optional<Duration> remaining() {
-        return timeout.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
+        return timeLimit.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
     }
 
-    /** Returns the read timeout. A shorter {@linkplain #limitTo limit} reduces the timeout, but not below the time that a busy node needs to respond. */
+    /** Returns the read timeout. A shorter {@linkplain #setTimeLimit limit} reduces the timeout, but not below the time that a busy node needs to respond. */
     synchronized Duration readTimeout() {
-        return timeout.filter(limit -> limit.compareTo(HttpsRoute.READ_TIMEOUT) < 0)
+        return timeLimit
+                .filter(limit -> limit.compareTo(HttpsEndpoint.READ_TIMEOUT) < 0)
                 .map(limit -> Collections.max(List.of(limit, AdminConnection.RESPONSE_TIMEOUT)))
-                .orElse(HttpsRoute.READ_TIMEOUT);
+                .orElse(HttpsEndpoint.READ_TIMEOUT);
     }
 
     private Duration since(long nanos) {
@@ -74,7 +75,7 @@ final class RetryPolicy {
     }
 
     /** Records that the node has handled a request. */
-    synchronized void responded() {
+    synchronized void recordResponse() {
         if (outageStartNanos.isPresent()) {
             outageEndNanos = Optional.of(nanoClock.getAsLong());
         }
@@ -85,24 +86,24 @@ final class RetryPolicy {
 
     /** Pauses after a failed attempt, and returns whether to make another. */
     boolean awaitRecovery(String failure) {
-        Optional<Duration> delay = afterFailure(failure);
+        Optional<Duration> delay = delayAfterFailure(failure);
         delay.ifPresent(pause);
         return delay.isPresent();
     }
 
-    private synchronized Optional<Duration> afterFailure(String failure) {
+    private synchronized Optional<Duration> delayAfterFailure(String failure) {
         if (outageStartNanos.isEmpty()) {
             outageStartNanos = Optional.of(nanoClock.getAsLong());
             return Optional.of(FIRST_INTERVAL);
         }
         Duration usual = hasResponded ? OUTAGE_TIMEOUT : FIRST_CONTACT_TIMEOUT;
-        Duration limit = timeout.filter(given -> given.compareTo(usual) < 0).orElse(usual);
+        Duration limit = timeLimit.filter(given -> given.compareTo(usual) < 0).orElse(usual);
         if (since(outageStartNanos.get()).compareTo(limit) >= 0) {
             return Optional.empty();
         }
         if (!isOutageNoted) {
             isOutageNoted = true;
-            notes.accept(failure + "; retrying for up to " + Durations.text(limit));
+            notes.accept(failure + "; retrying for up to " + Durations.format(limit));
         }
         return Optional.of(INTERVAL);
     }

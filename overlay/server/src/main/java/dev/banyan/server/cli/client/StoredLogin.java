@@ -18,7 +18,7 @@ public record StoredLogin(Path file) {
     record Content(int format, @Nullable String token) {}
 
     /** Locates the file in {@code $XDG_CONFIG_HOME}, or else in {@code ~/.config}. The file need not exist. */
-    public static StoredLogin in(Map<String, String> environment) {
+    public static StoredLogin locate(Map<String, String> environment) {
         String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
         String home = environment.getOrDefault("HOME", "");
         Path directory = Path.of(config).isAbsolute()
@@ -30,7 +30,7 @@ public record StoredLogin(Path file) {
     /** Whether a token is stored. Never fails, because even local commands call this method. */
     public static boolean existsIn(Map<String, String> environment) {
         try {
-            return Files.exists(in(environment).file);
+            return Files.exists(locate(environment).file);
         } catch (InvalidPathException e) {
             return false;
         }
@@ -60,7 +60,9 @@ public record StoredLogin(Path file) {
     public void write(AccessToken token) {
         try {
             createDirectory();
-            AtomicFile.at(file).withPermissions("rw-------").write(Json.line(new Content(FORMAT, token.text())) + "\n");
+            AtomicFile.at(file)
+                    .withPermissions("rw-------")
+                    .write(Json.line(new Content(FORMAT, token.encode())) + "\n");
         } catch (IOException e) {
             throw new CommandFailedException(
                     "cannot write " + file + " (" + e + "); set XDG_CONFIG_HOME to a writable directory, or use "

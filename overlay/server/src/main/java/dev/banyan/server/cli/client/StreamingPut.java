@@ -50,13 +50,13 @@ final class StreamingPut {
                     .write(ascii("PUT " + uri.getRawPath() + "?" + uri.getRawQuery() + " HTTP/1.1\r\nHost: "
                             + uri.getRawAuthority() + "\r\nAuthorization: Bearer " + token
                             + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n"));
-            Response response = receive(responses);
+            Response response = readResponse(responses);
             if (response.status() == CONTINUE) {
                 socket.setSoTimeout(0);
 
-                Threads.daemon("banyan-sender", () -> copy(content, socket, readFailure))
+                Threads.daemon("banyan-sender", () -> sendBody(content, socket, readFailure))
                         .start();
-                response = receive(responses);
+                response = readResponse(responses);
             }
             return response;
         } catch (IOException e) {
@@ -64,7 +64,7 @@ final class StreamingPut {
         }
     }
 
-    private static Response receive(InputStream in) throws IOException {
+    private static Response readResponse(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n", head.length() - 4) < 0 && head.length() < RESPONSE_HEAD_BYTES_MAX) {
             int next = in.read();
@@ -81,7 +81,7 @@ final class StreamingPut {
         return new Response(Integer.parseInt(fields.group(1)), new String(body, StandardCharsets.UTF_8));
     }
 
-    private static void copy(InputStream content, Socket socket, AtomicReference<IOException> readFailure) {
+    private static void sendBody(InputStream content, Socket socket, AtomicReference<IOException> readFailure) {
         byte[] part = new byte[CHUNK_HEADER_BYTES + PART_BYTES + 2];
         try {
             for (int count = -1; count != 0; ) {

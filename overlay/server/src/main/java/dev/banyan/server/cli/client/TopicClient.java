@@ -3,7 +3,7 @@ package dev.banyan.server.cli.client;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.admin.request.TopicBodies.AckRequest;
 import dev.banyan.server.cli.Json;
-import dev.banyan.server.cli.client.MessageSocket.Messages;
+import dev.banyan.server.cli.client.WebSocketUpload.MessageSource;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -27,11 +27,11 @@ public final class TopicClient {
      */
     public PublishReport publish(
             String topic,
-            Messages messages,
+            MessageSource messages,
             Map<String, String> parameters,
             Consumer<PublishReport.OfMessage> onAcknowledged) {
         String target = target(topic, "publish", parameters);
-        return MessageSocket.send(
+        return WebSocketUpload.send(
                 connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
     }
 
@@ -54,7 +54,7 @@ public final class TopicClient {
 
     /** Subscribes to a topic, with the given query parameters and request headers. */
     public LineStream subscribe(String topic, Map<String, String> parameters, Map<String, String> headers) {
-        return connection.lines(target(topic, "messages", parameters), "the subscription", headers);
+        return connection.openLineStream(target(topic, "messages", parameters), "the subscription", headers);
     }
 
     /** Acknowledges a durable subscription's messages, up to the one with this {@code ack} value. {@code end} ends the subscription. */

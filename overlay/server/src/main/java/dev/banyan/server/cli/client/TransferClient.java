@@ -29,7 +29,7 @@ import java.util.Optional;
 /** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
 public final class TransferClient {
     /** How long the node may delay a progress response. Recipients report once a second, so polling faster would only cost CPU time. */
-    public static final Duration END_WAIT = Duration.ofSeconds(1);
+    public static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
 
     /** The time for which progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
@@ -82,7 +82,7 @@ public final class TransferClient {
             throw new CommandFailedException("cannot send " + file + ": it has no name; specify one with --name");
         }
         return upload(
-                () -> UploadSource.transfer(file, options.directory()),
+                () -> UploadSource.forTransfer(file, options.directory()),
                 name.orElse(String.valueOf(file.getFileName())),
                 options);
     }
@@ -102,7 +102,7 @@ public final class TransferClient {
      */
     public SendReport send(InputStream content, String name, SendOptions options) {
         if (connection.remote().isPresent()) {
-            return upload(() -> UploadSource.piped(name, content, options.streamMode()), name, options);
+            return upload(() -> UploadSource.spooled(name, content, options.streamMode()), name, options);
         }
         long limit = options.limitBitsPerSecond();
         String target = "/v1/send?name=" + UrlText.encoded(name)
@@ -122,13 +122,14 @@ public final class TransferClient {
         return progress(id, false);
     }
 
-    /** As {@link #progress(String)}. With {@code awaitsEnd}, the node waits up to {@link #END_WAIT} for the transfer to end. */
+    /** As {@link #progress(String)}. With {@code awaitsEnd}, the node waits up to {@link #LONG_POLL_WAIT} for the transfer to end. */
     public SendReport progress(String id, boolean awaitsEnd) {
         long startNanos = System.nanoTime();
         while (true) {
             boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
             try {
-                Response response = connection.getWithin("/v1/transfers/" + id, awaitsEnd ? END_WAIT : Duration.ZERO);
+                Response response =
+                        connection.longPoll("/v1/transfers/" + id, awaitsEnd ? LONG_POLL_WAIT : Duration.ZERO);
                 if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
                     return connection.read(response, SendReport.class);
                 }
@@ -142,7 +143,7 @@ public final class TransferClient {
     }
 
     /** Sets each node's upload limit for a transfer whose source is this node; 0 removes the limit. */
-    public SendReport limit(String id, BitRate limit) {
+    public SendReport setLimit(String id, BitRate limit) {
         return connection.post(
                 "/v1/transfers/" + id + "/limit", new TransferLimitRequest(limit.toString()), SendReport.class);
     }

@@ -52,26 +52,26 @@ final class TunnelSocketFactory extends SSLSocketFactory {
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        throw bypass();
+        throw bypassRefusal();
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
-        throw bypass();
+        throw bypassRefusal();
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        throw bypass();
+        throw bypassRefusal();
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
-        throw bypass();
+        throw bypassRefusal();
     }
 
     /** The overloads that connect by themselves would bypass the proxy, so they throw this exception instead. */
-    private static SocketException bypass() {
+    private static SocketException bypassRefusal() {
         return new SocketException("the connection was closed before the TLS handshake");
     }
 
@@ -110,7 +110,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             try {
                 super.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMillis);
             } catch (IOException e) {
-                throw ProxyException.unreachable(through, HttpsRoute.describe(e));
+                throw ProxyException.unreachable(through, HttpsEndpoint.describe(e));
             }
             ConnectExchange exchange = new ConnectExchange(through, target);
             setSoTimeout(timeoutMillis);
@@ -118,7 +118,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             try {
                 InputStream in = getInputStream();
                 for (int next = in.read(); next >= 0; next = in.read()) {
-                    if (exchange.received((byte) next)) {
+                    if (exchange.consume((byte) next)) {
                         return;
                     }
                 }

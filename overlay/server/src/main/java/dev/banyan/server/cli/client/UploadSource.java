@@ -44,7 +44,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         UploadSource open() throws IOException;
     }
 
-    static UploadSource version(Path path, DirectoryOptions options) throws IOException {
+    static UploadSource forDeployment(Path path, DirectoryOptions options) throws IOException {
         return Files.isDirectory(path)
                 ? directory(path, options)
                 : of(
@@ -57,14 +57,14 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                         true);
     }
 
-    static UploadSource transfer(Path path, DirectoryOptions options) throws IOException {
+    static UploadSource forTransfer(Path path, DirectoryOptions options) throws IOException {
         return Files.isDirectory(path) ? directory(path, options) : file(path, options);
     }
 
     private static UploadSource file(Path path, DirectoryOptions options) throws IOException {
         SentFile file = SentFile.open(path, options.executable());
         List<String> notes = new ArrayList<>(file.notes());
-        notes.addAll(AttributeCheck.ofFile(path));
+        notes.addAll(AttributeCheck.warningsForFile(path));
         return new UploadSource(file.content(), 0, false, notes);
     }
 
@@ -89,27 +89,27 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
     static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
         UploadSource raw = archive.file().isPresent()
                 ? new UploadSource(SourceFile.open(archive.file().get(), FileOpener.SYSTEM), 0, false, List.of())
-                : piped(name, archive.content(), OptionalInt.empty());
+                : spooled(name, archive.content(), OptionalInt.empty());
         if (!Arrays.equals(new ContentStream(raw.content).readNBytes(GZIP_MAGIC.length), GZIP_MAGIC)) {
             return raw;
         }
         try (raw;
                 InputStream in = new GZIPInputStream(new ContentStream(raw.content), BUFFER_BYTES)) {
-            return piped(name, in, OptionalInt.empty());
+            return spooled(name, in, OptionalInt.empty());
         } catch (EOFException | ZipException e) {
             throw new IOException("cannot push " + name + ": it is truncated or damaged; save the image again", e);
         }
     }
 
     /** Buffers a stream in a temporary file, because its digests are uploaded before its content, and chunks may have to be resent. */
-    static UploadSource piped(String name, InputStream in, OptionalInt mode) throws IOException {
+    static UploadSource spooled(String name, InputStream in, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
             new BufferedInputStream(in, BUFFER_BYTES).transferTo(out);
             out.flush();
-            SourceFile content = SourceFile.nameless(Path.of(name), file, file.size());
-            mode.ifPresent(content::announceMode);
+            SourceFile content = SourceFile.ofUnlinked(Path.of(name), file, file.size());
+            mode.ifPresent(content::overrideMode);
             return new UploadSource(content, 0, false, List.of());
         } catch (IOException | RuntimeException e) {
             file.close();

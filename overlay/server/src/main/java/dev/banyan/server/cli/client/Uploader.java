@@ -48,7 +48,7 @@ final class Uploader {
     private static final long LOGGED_BYTES_MIN = 16 * 1024 * 1024;
 
     /** Batches grow only while a batch takes less time than this, so that a slow uplink stays within the node's timeout. */
-    private static final Duration QUICK_BATCH = Duration.ofSeconds(2);
+    private static final Duration QUICK_BATCH_TIME = Duration.ofSeconds(2);
 
     private static final class UploadLostException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -64,7 +64,7 @@ final class Uploader {
     private final Purpose purpose;
     private final String query;
     private final String label;
-    private volatile int batchBytes = ChunkBatch.CONTENT_BYTES;
+    private volatile int batchBytes = ChunkBatch.BASIC_CONTENT_BYTES;
 
     /**
      * @param query selects the environment of a deployment; may be empty
@@ -182,7 +182,7 @@ final class Uploader {
         CompletionService<SentBatch> batches = new ExecutorCompletionService<>(threads);
         try (Progress progress = totalBytes < LOGGED_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)
-                : connection.console().steadyProgress("uploading", totalBytes, "")) {
+                : connection.console().progressOrLog("uploading", totalBytes, "")) {
             Callable<SentBatch> batch = () -> sendBatch(upload, content, index, unsent);
             for (int request = 0; request < REQUESTS_IN_FLIGHT; request++) {
                 var unused = batches.submit(batch);
@@ -202,7 +202,7 @@ final class Uploader {
                 SentBatch sent = next.get();
                 doneBytes += sent.contentBytes();
                 sentBytes += sent.sentBytes();
-                progress.reached(doneBytes);
+                progress.advanceTo(doneBytes);
                 if (!unsent.isEmpty()) {
                     var unused = batches.submit(batch);
                 }
@@ -213,7 +213,7 @@ final class Uploader {
                 throw failure;
             }
             // The content is unreadable or has changed, so this upload can never be completed.
-            connection.send(new HttpsRoute.Request("DELETE", upload, Map.of(), new byte[0]));
+            connection.send(new HttpsEndpoint.Request("DELETE", upload, Map.of(), new byte[0]));
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
@@ -227,17 +227,17 @@ final class Uploader {
     private SentBatch sendBatch(String upload, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
             throws IOException {
         List<Integer> batch = new ArrayList<>();
-        if (unsent.drainTo(batch, ChunkBatch.chunkCount(index, batchBytes)) == 0) {
+        if (unsent.drainTo(batch, ChunkBatch.chunksPerBatch(index, batchBytes)) == 0) {
             return new SentBatch(0, 0);
         }
         long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
         Response response = connection.send(
-                new HttpsRoute.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
+                new HttpsEndpoint.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
         int offered =
                 connection.readDeferred(requireNotLost(response), Stored.class).batchBytes();
-        boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH.toNanos();
-        batchBytes = Math.max(ChunkBatch.CONTENT_BYTES, wasQuick ? offered : 0);
+        boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH_TIME.toNanos();
+        batchBytes = Math.max(ChunkBatch.BASIC_CONTENT_BYTES, wasQuick ? offered : 0);
         return new SentBatch(batch.stream().mapToLong(index::length).sum(), body.length);
     }
 }

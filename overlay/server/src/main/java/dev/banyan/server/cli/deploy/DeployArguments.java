@@ -97,11 +97,11 @@ final class DeployArguments {
             AdminClient admin,
             DeploymentClient client,
             String name,
-            DeploymentClient.Rollout request) {
+            DeploymentClient.PreparedRollout request) {
         if (!allMembers) {
-            TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, admin));
+            TargetOptions.selector(where).ifPresent(it -> LabelCheck.checkBeforeStoring(it, console, admin));
         }
-        admin.waitAtMost(wait.limit());
+        admin.setWaitLimit(wait.limit());
         if (dryRun) {
             monitor.show(request.plan().get());
             return;
@@ -109,17 +109,17 @@ final class DeployArguments {
         // A plan reads all files, so it is made only if the selector may change.
         if ((allMembers || !where.isEmpty())
                 && confirmation.isNeeded(console)
-                && client.head(name)
+                && client.currentGeneration(name)
                         .filter(head -> !head.selector().equals(String.join(",", where)))
                         .isPresent()) {
             request.plan().get().selectorChange().ifPresent(change -> {
                 confirmation.require(console, change);
-                monitor.omit(change);
+                monitor.suppressNote(change);
                 // The time that the operator has taken to answer does not count.
-                admin.waitAtMost(wait.limit());
+                admin.setWaitLimit(wait.limit());
             });
         }
         DeploymentReport started = request.start().get();
-        monitor.follow(client, started, admin.remaining(wait.limit()));
+        monitor.follow(client, started, admin.remainingWait(wait.limit()));
     }
 }

@@ -106,26 +106,26 @@ public final class DeployCommand implements Runnable {
                     + " is not its 'path'; add --name to say what it is");
         }
         if (name == null && project.isEmpty()) {
-            directories.requireDistinctName(path);
+            directories.refuseGenericName(path);
         }
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options, project);
         AdminClient admin = node.localOrRemoteClient(console);
 
-        DeploymentClient client = admin.deployments().in(environment);
+        DeploymentClient client = admin.deployments().inEnvironment(environment);
         arguments.execute(
                 console,
                 new RolloutMonitor(console, new JvmSignals(), node, json),
                 admin,
                 client,
                 deploymentName,
-                client.deployment(path, deploymentName, options));
+                client.prepareDeployment(path, deploymentName, options));
     }
 
     private Path path(Optional<Path> projectPath) {
         if (file == null) {
             return projectPath.orElseThrow(
-                    () -> new UsageException("FILE is missing; name it, or set 'path' in " + ProjectFile.NAME));
+                    () -> new UsageException("FILE is missing; name it, or set 'path' in " + ProjectFile.FILE_NAME));
         }
         if (file.toString().isEmpty() || file.toString().equals("-")) {
             throw new UsageException(

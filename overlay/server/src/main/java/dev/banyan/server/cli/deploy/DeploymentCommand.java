@@ -34,10 +34,10 @@ import picocli.CommandLine.ScopeType;
         footer = {"banyan deployment list", "banyan deployment status shop"},
         subcommands = PromoteCommand.class)
 public final class DeploymentCommand {
-    private static final String EXIT_CODE =
+    private static final String EXIT_CODE_HELP =
             "With --verify or --repair, the exit code is 1 unless every target was verified and is intact and healthy.";
 
-    static final String NAME = "The name of the deployment.";
+    static final String NAME_HELP = "The name of the deployment.";
 
     /** Members in these states have not verified their files. */
     private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
@@ -61,7 +61,7 @@ public final class DeploymentCommand {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    static final class Checks {
+    static final class CheckOptions {
         @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
         private boolean verify;
 
@@ -78,7 +78,7 @@ public final class DeploymentCommand {
     }
 
     /** The name of the deployment, from the command line or the project file. */
-    static final class Named {
+    static final class NameArgument {
         @Parameters(
                 paramLabel = "NAME",
                 arity = "0..1",
@@ -106,10 +106,10 @@ public final class DeploymentCommand {
     }
 
     DeploymentClient client() {
-        return admin().deployments().in(environment);
+        return admin().deployments().inEnvironment(environment);
     }
 
-    boolean namesOtherEnvironmentThan(String expected) {
+    boolean environmentDiffersFrom(String expected) {
         return environment != null && !environment.equalsIgnoreCase(expected);
     }
 
@@ -128,10 +128,10 @@ public final class DeploymentCommand {
             description = {
                 "List the deployments.",
                 "Shows each deployment with its version and the number of members that are current, staged, unhealthy, failed, drifted or offline.",
-                EXIT_CODE
+                EXIT_CODE_HELP
             },
             footer = {"banyan deployment list", "banyan deployment list --verify"})
-    void list(@Mixin Checks checks) {
+    void list(@Mixin CheckOptions checks) {
         report(null, checks);
     }
 
@@ -140,15 +140,15 @@ public final class DeploymentCommand {
             description = {
                 "Show, verify or repair a deployment.",
                 "Shows the version and the waves, names the members that are not current, and gives the causes of failures.",
-                EXIT_CODE
+                EXIT_CODE_HELP
             },
             footer = {"banyan deployment status shop --json", "banyan deployment status shop --verify"})
-    void status(@Mixin Named named, @Mixin Checks checks) {
+    void status(@Mixin NameArgument named, @Mixin CheckOptions checks) {
         report(named.name(), checks);
     }
 
     /** Shows the named deployment in detail, or lists all deployments if the name is null. */
-    private void report(@Nullable String name, Checks checks) {
+    private void report(@Nullable String name, CheckOptions checks) {
         DeploymentClient client = client();
         List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
                 .stream().map(report -> applyChecks(client, report, checks)).toList();
@@ -186,30 +186,33 @@ public final class DeploymentCommand {
         List<String> all = environmentsToShow(deployment);
         return all.isEmpty()
                 ? List.of(client.status(deployment))
-                : all.stream().map(one -> client.in(one).status(deployment)).toList();
+                : all.stream()
+                        .map(one -> client.inEnvironment(one).status(deployment))
+                        .toList();
     }
 
-    private DeploymentReport applyChecks(DeploymentClient client, DeploymentReport report, Checks checks) {
+    private DeploymentReport applyChecks(DeploymentClient client, DeploymentReport report, CheckOptions checks) {
         if (checks.repair) {
             return monitor()
                     .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
         }
         return checks.verify
-                ? client.in(report.environment().isEmpty() ? null : report.environment())
+                ? client.inEnvironment(report.environment().isEmpty() ? null : report.environment())
                         .command(report.name(), "verify", new EmptyRequest())
                 : report;
     }
 
-    private void requireIntact(DeploymentReport report, Checks checks) {
+    private void requireIntact(DeploymentReport report, CheckOptions checks) {
         if (report.generation().action().equals("remove")) {
             throw new CommandFailedException(
                     DeploymentText.title(report) + " was not verified, because it has been removed");
         }
         if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
-            throw new CommandFailedException(report.name()
-                    + " was not verified, because no target responds; check 'banyan member list" + node.typed() + "'");
+            throw new CommandFailedException(
+                    report.name() + " was not verified, because no target responds; check 'banyan member list"
+                            + node.asArguments() + "'");
         }
-        List<DeploymentReport.Member> bad = DeploymentText.troubled(report);
+        List<DeploymentReport.Member> bad = DeploymentText.troubledMembers(report);
         if (!bad.isEmpty()) {
             throw new CommandFailedException(DeploymentText.title(report)
                     + (bad.stream().allMatch(DeploymentReport.Member::unhealthy)
@@ -219,8 +222,8 @@ public final class DeploymentCommand {
                     + DeploymentText.cause(bad.get(0)) + ")"
                     + (checks.repair
                             ? ""
-                            : "; 'banyan deployment status " + DeploymentText.arguments(report) + " --repair"
-                                    + node.typed() + "' restores it"));
+                            : "; 'banyan deployment status " + DeploymentText.commandArguments(report) + " --repair"
+                                    + node.asArguments() + "' restores it"));
         }
         requireVerified(report, checks.ignoreOffline);
     }
@@ -228,7 +231,7 @@ public final class DeploymentCommand {
     private void requireVerified(DeploymentReport report, boolean ignoreOffline) {
         String unverified = DeploymentText.title(report) + " was not verified on ";
         for (DeploymentStatus.MemberState state : UNVERIFIED) {
-            List<DeploymentReport.Member> members = report.in(state);
+            List<DeploymentReport.Member> members = report.membersIn(state);
             if (!members.isEmpty()) {
                 throw new CommandFailedException(unverified
                         + DeploymentText.names(members)
@@ -237,7 +240,7 @@ public final class DeploymentCommand {
                                 : " (" + state.name().toLowerCase(Locale.ROOT) + "); try again later"));
             }
         }
-        List<DeploymentReport.Member> named = report.in(DeploymentStatus.MemberState.OFFLINE);
+        List<DeploymentReport.Member> named = report.membersIn(DeploymentStatus.MemberState.OFFLINE);
         int offline = report.count(DeploymentStatus.MemberState.OFFLINE);
         if (offline > 0) {
             String text = unverified + (named.size() == offline ? DeploymentText.names(named) : offline + " members")
@@ -253,7 +256,7 @@ public final class DeploymentCommand {
             name = "pause",
             description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
             footer = {"banyan deployment pause shop"})
-    void pause(@Mixin Named named) {
+    void pause(@Mixin NameArgument named) {
         String deployment = named.name();
         show(client().command(deployment, "pause", new EmptyRequest()));
     }
@@ -266,7 +269,7 @@ public final class DeploymentCommand {
             },
             footer = {"banyan deployment resume shop"})
     void resume(
-            @Mixin Named named,
+            @Mixin NameArgument named,
             @Option(
                             names = "--ignore-offline",
                             description = "Stop counting the targets that are offline now towards --min-reachable.")
@@ -283,9 +286,9 @@ public final class DeploymentCommand {
         ResumeRequest request =
                 new ResumeRequest(ignoreOffline, Optional.ofNullable(migration).map(MigrationDecision::name));
         DeploymentClient client = client();
-        admin().waitAtMost(wait.limit());
+        admin().setWaitLimit(wait.limit());
         DeploymentReport resumed = client.command(deployment, "resume", request);
-        monitor().follow(client, resumed, admin().remaining(wait.limit()));
+        monitor().follow(client, resumed, admin().remainingWait(wait.limit()));
     }
 
     @Command(
@@ -295,7 +298,7 @@ public final class DeploymentCommand {
                 "Each deployment, rollback and removal is a generation. Two with the same number were started on different sides of a partition; the first one listed has won."
             },
             footer = {"banyan deployment history shop"})
-    void history(@Mixin Named named) {
+    void history(@Mixin NameArgument named) {
         String deployment = named.name();
         if (json) {
             console.printJson(client().history(deployment));
@@ -307,7 +310,7 @@ public final class DeploymentCommand {
         }
         for (String one : all) {
             console.print("environment " + one);
-            console.print(DeploymentText.history(client().in(one).history(deployment)));
+            console.print(DeploymentText.history(client().inEnvironment(one).history(deployment)));
         }
     }
 
@@ -319,7 +322,7 @@ public final class DeploymentCommand {
             },
             footer = {"banyan deployment remove shop"})
     void remove(
-            @Parameters(paramLabel = "NAME", description = NAME) String deployment,
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String deployment,
             @Option(
                             names = "--delete-files",
                             description = "Also delete the name and its versions on the targets. Shared paths remain.")

@@ -33,12 +33,12 @@ final class DeploymentText {
 
     private DeploymentText() {}
 
-    static String word(String constant) {
+    static String displayName(String constant) {
         return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private static String word(MemberState state) {
-        return state == MemberState.WAITING ? "waiting for content" : word(state.name());
+    private static String displayName(MemberState state) {
+        return state == MemberState.WAITING ? "waiting for content" : displayName(state.name());
     }
 
     static String version(String id) {
@@ -51,13 +51,13 @@ final class DeploymentText {
     }
 
     /** The arguments that select the deployment in a suggested command. */
-    static String arguments(DeploymentReport report) {
+    static String commandArguments(DeploymentReport report) {
         return ShellWord.of(report.name())
                 + (report.environment().isEmpty() ? "" : " --environment " + report.environment());
     }
 
-    private static String word(Member member) {
-        return member.unhealthy() ? UNHEALTHY : word(member.state());
+    private static String displayName(Member member) {
+        return member.unhealthy() ? UNHEALTHY : displayName(member.state());
     }
 
     /** Maps the display name of each state to its number of members, in the order of the states. Omits states without members. */
@@ -69,16 +69,16 @@ final class DeploymentText {
             if (state == MemberState.FAILED) {
                 counts.put(UNHEALTHY, unhealthy);
             }
-            counts.put(word(state), report.count(state) - (state == MemberState.FAILED ? unhealthy : 0));
+            counts.put(displayName(state), report.count(state) - (state == MemberState.FAILED ? unhealthy : 0));
         }
         counts.values().removeIf(count -> count == 0);
         return counts;
     }
 
     /** Returns lines naming the members that count as current although they run their own stable version, not the desired one. */
-    static List<String> otherVersions(DeploymentReport report) {
-        return report.in(MemberState.CURRENT).stream()
-                .filter(member -> !version(member.version()).equals(desired(report.generation())))
+    static List<String> otherVersionNotes(DeploymentReport report) {
+        return report.membersIn(MemberState.CURRENT).stream()
+                .filter(member -> !version(member.version()).equals(desiredVersion(report.generation())))
                 .collect(Collectors.groupingBy(Member::version, TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()
@@ -92,7 +92,7 @@ final class DeploymentText {
     }
 
     /** The members that need an operator's attention. */
-    static List<Member> troubled(DeploymentReport report) {
+    static List<Member> troubledMembers(DeploymentReport report) {
         return report.members().stream()
                 .filter(member -> member.state() == MemberState.BEHIND
                         // The detail of a current member is only a warning.
@@ -105,7 +105,7 @@ final class DeploymentText {
     static String cause(Member member) {
         return member.state() == MemberState.BEHIND
                 ? "it has not received the record"
-                : ProgramOutput.after(member.detail(), member.output());
+                : ProgramOutput.appendTo(member.detail(), member.output());
     }
 
     /** The number of members in each state, such as "3 current, 1 offline". */
@@ -116,13 +116,13 @@ final class DeploymentText {
     }
 
     static String summary(DeploymentReport report) {
-        return title(report) + ": " + word(report.generation().state())
+        return title(report) + ": " + displayName(report.generation().state())
                 + (report.reason().isEmpty() ? "" : " (" + report.reason() + ")")
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
 
     /** The version that the members should run: the stable version if the rollout is rolling back or has been rolled back. */
-    private static String desired(GenerationLine generation) {
+    private static String desiredVersion(GenerationLine generation) {
         boolean isReverted = generation.state().endsWith("_BACK");
         return version(isReverted ? generation.stableVersion() : generation.version());
     }
@@ -138,8 +138,8 @@ final class DeploymentText {
         for (DeploymentReport report : reports) {
             List<String> row = new ArrayList<>(List.of(
                     title(report),
-                    desired(report.generation()),
-                    word(report.generation().state())));
+                    desiredVersion(report.generation()),
+                    displayName(report.generation().state())));
             Map<String, Integer> counts = counts(report);
             shown.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
             int others = counts.values().stream().mapToInt(Integer::intValue).sum();
@@ -157,14 +157,14 @@ final class DeploymentText {
         rows.add(List.of("environment", report.environment()));
         rows.add(List.of(
                 "state",
-                report.reason().startsWith(word(generation.state()))
+                report.reason().startsWith(displayName(generation.state()))
                         ? report.reason()
-                        : word(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
+                        : displayName(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
         rows.add(List.of(
                 "version",
-                desired(generation)
+                desiredVersion(generation)
                         + (generation.stableVersion().isEmpty()
-                                        || version(generation.stableVersion()).equals(desired(generation))
+                                        || version(generation.stableVersion()).equals(desiredVersion(generation))
                                 ? ""
                                 : " (stable: " + version(generation.stableVersion()) + ")")));
         rows.add(List.of(
@@ -184,7 +184,7 @@ final class DeploymentText {
         rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));
         counts(report).forEach((state, count) -> {
             List<Member> members = report.members().stream()
-                    .filter(member -> word(member).equals(state))
+                    .filter(member -> displayName(member).equals(state))
                     .toList();
             rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + names(members))));
         });
@@ -194,12 +194,12 @@ final class DeploymentText {
                 .filter(member -> !member.detail().isEmpty())
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
-        lines.addAll(otherVersions(report));
+        lines.addAll(otherVersionNotes(report));
         // One log is enough, because members usually fail alike. After a rollback, only the recorded failures have
         // logs.
         Stream.concat(
-                        report.members().stream().map(member -> log(member.name(), member.output())),
-                        report.failures().stream().map(failure -> log(failure.member(), failure.output())))
+                        report.members().stream().map(member -> logLines(member.name(), member.output())),
+                        report.failures().stream().map(failure -> logLines(failure.member(), failure.output())))
                 .filter(log -> !log.isEmpty())
                 .findFirst()
                 .ifPresent(lines::addAll);
@@ -212,8 +212,8 @@ final class DeploymentText {
                 .collect(Collectors.joining(" "));
     }
 
-    private static List<String> log(String member, List<String> output) {
-        return ProgramOutput.log(output).stream()
+    private static List<String> logLines(String member, List<String> output) {
+        return ProgramOutput.failureLog(output).stream()
                 .map(line -> member + ": " + line)
                 .toList();
     }
@@ -243,7 +243,7 @@ final class DeploymentText {
                         String.valueOf(one.number()),
                         one.action(),
                         version(one.version()),
-                        word(one.state()),
+                        displayName(one.state()),
                         Objects.requireNonNullElse(one.subject(), one.author()),
                         one.created(),
                         one.selector(),

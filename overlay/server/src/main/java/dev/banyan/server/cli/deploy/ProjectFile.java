@@ -38,7 +38,7 @@ import picocli.CommandLine.ParameterException;
  * {@link ConfigException} if the file is invalid.
  */
 record ProjectFile(Path file, Config config) {
-    static final String NAME = "banyan-deploy.conf";
+    static final String FILE_NAME = "banyan-deploy.conf";
 
     private static final String ENVIRONMENTS = "environments";
     private static final String HOOKS = "hooks";
@@ -58,7 +58,7 @@ record ProjectFile(Path file, Config config) {
         @Option(
                 names = "--project",
                 paramLabel = "FILE",
-                description = "The file with the application's name, environments and options (default: " + NAME
+                description = "The file with the application's name, environments and options (default: " + FILE_NAME
                         + " in the working directory or above it in the repository).")
         private @Nullable Path given;
 
@@ -68,8 +68,8 @@ record ProjectFile(Path file, Config config) {
                     ? typed
                     : find(null)
                             .map(ProjectFile::name)
-                            .orElseThrow(
-                                    () -> new UsageException("NAME is missing, and there is no " + NAME + " here"));
+                            .orElseThrow(() ->
+                                    new UsageException("NAME is missing, and there is no " + FILE_NAME + " here"));
         }
 
         /**
@@ -91,9 +91,9 @@ record ProjectFile(Path file, Config config) {
      */
     static Optional<Path> search(Path directory) {
         // Notepad appends ".txt" and Explorer hides it. Without the project file, its exclusions would not apply.
-        Path misnamed = directory.resolve(NAME + ".txt");
-        if (Files.exists(misnamed) && Files.notExists(directory.resolve(NAME))) {
-            throw new UsageException(misnamed + " is not read as a project file; rename it to " + NAME);
+        Path misnamed = directory.resolve(FILE_NAME + ".txt");
+        if (Files.exists(misnamed) && Files.notExists(directory.resolve(FILE_NAME))) {
+            throw new UsageException(misnamed + " is not read as a project file; rename it to " + FILE_NAME);
         }
         List<Path> upwards =
                 Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
@@ -102,7 +102,7 @@ record ProjectFile(Path file, Config config) {
                 .count();
         return upwards.stream()
                 .limit(levelsToRoot == upwards.size() ? 1 : levelsToRoot + 1)
-                .map(one -> one.resolve(NAME))
+                .map(one -> one.resolve(FILE_NAME))
                 .filter(file ->
                         Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory)))
                 .findFirst();
@@ -123,7 +123,7 @@ record ProjectFile(Path file, Config config) {
         project.name();
         project.hooks();
         project.images();
-        parse(project.common());
+        parse(project.topLevelOptions());
         project.environments().values().forEach(ProjectFile::parse);
         return project;
     }
@@ -186,7 +186,7 @@ record ProjectFile(Path file, Config config) {
         }
     }
 
-    private Config common() {
+    private Config topLevelOptions() {
         return config.withoutPath("name")
                 .withoutPath(HOOKS)
                 .withoutPath(IMAGES)
@@ -213,15 +213,15 @@ record ProjectFile(Path file, Config config) {
     String applyTo(CommandSpec command, @Nullable String given) {
         SortedMap<String, Config> all = environments();
         String environment = given == null && all.size() == 1 ? all.firstKey() : given;
-        Config own = all.isEmpty()
+        Config environmentOptions = all.isEmpty()
                 ? ConfigFactory.empty()
                 : all.get(Objects.requireNonNullElse(environment, "").strip());
-        if (own == null) {
+        if (environmentOptions == null) {
             throw new UsageException(file + " defines the environments " + String.join(", ", all.keySet())
                     + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
         }
         Set<String> decided = new HashSet<>();
-        for (Config level : List.of(own, common())) {
+        for (Config level : List.of(environmentOptions, topLevelOptions())) {
             parse(level).forEach((key, value) -> {
                 OptionSpec option = command.findOption(key);
                 if (option != null && CUMULATIVE.contains(key)) {

@@ -26,7 +26,7 @@ final class PromoteCommand implements Runnable {
     private final Console console;
 
     @Mixin
-    private final DeploymentCommand.Named named = new DeploymentCommand.Named();
+    private final DeploymentCommand.NameArgument named = new DeploymentCommand.NameArgument();
 
     @Option(
             names = "--from",
@@ -68,7 +68,7 @@ final class PromoteCommand implements Runnable {
 
     @Override
     public void run() {
-        if (parent.namesOtherEnvironmentThan(to)) {
+        if (parent.environmentDiffersFrom(to)) {
             throw new UsageException("--environment differs from --to; omit it");
         }
         String deploymentName = named.name();
@@ -80,13 +80,13 @@ final class PromoteCommand implements Runnable {
                         : DirectoryOptions.defaults().withKeepVersions(keepVersions),
                 Optional.empty());
 
-        DeploymentClient client = parent.client().in(to);
+        DeploymentClient client = parent.client().inEnvironment(to);
         arguments.execute(
                 console,
                 parent.monitor(),
                 parent.admin(),
                 client,
                 deploymentName,
-                client.promotion(deploymentName, from, Optional.ofNullable(version), options));
+                client.preparePromotion(deploymentName, from, Optional.ofNullable(version), options));
     }
 }

@@ -62,7 +62,7 @@ public final class RollbackArguments {
 
     private static boolean selectsDeployedMembers(AdminClient client, String name, Selector selector) {
         List<String> deployedSelectors = client.deployments().environments(name).stream()
-                .flatMap(one -> client.deployments().in(one).history(name).generations().stream()
+                .flatMap(one -> client.deployments().inEnvironment(one).history(name).generations().stream()
                         .takeWhile(generation -> !generation.action().equals("remove")))
                 .map(GenerationLine::selector)
                 .distinct()
@@ -79,7 +79,7 @@ public final class RollbackArguments {
     public DeploymentReport start(
             DeploymentClient deployments, String name, Optional<String> version, Optional<Selector> where) {
         return deployments
-                .in(environment)
+                .inEnvironment(environment)
                 .command(
                         name,
                         "rollback",

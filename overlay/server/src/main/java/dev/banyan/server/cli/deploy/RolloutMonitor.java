@@ -45,7 +45,7 @@ public final class RolloutMonitor {
     /** The node that was last reported to run the rollout. */
     private String driver = "";
 
-    private String shownStage = "";
+    private String shownState = "";
     private String tally = "";
     private long tallyNanos;
     private int wave;
@@ -67,7 +67,7 @@ public final class RolloutMonitor {
     }
 
     /** Suppresses a note that the operator has already confirmed. */
-    void omit(String note) {
+    void suppressNote(String note) {
         confirmedNote = note;
     }
 
@@ -81,7 +81,7 @@ public final class RolloutMonitor {
         started.notes().stream()
                 .filter(note -> !note.equals(confirmedNote))
                 .forEach(note -> console.note("banyan: " + note));
-        progress(DeploymentText.title(started) + ": "
+        printProgressLine(DeploymentText.title(started) + ": "
                 + (generation.action().equals("rollback")
                         ? "rolling back to"
                         : started.reason().startsWith("was ended") ? "withdrawing" : "deploying")
@@ -100,10 +100,10 @@ public final class RolloutMonitor {
             return;
         }
         noteWarnings(report);
-        noteAbsent(report);
-        DeploymentText.otherVersions(report).forEach(line -> console.note("banyan: " + line));
+        noteOfflineAndRefusing(report);
+        DeploymentText.otherVersionNotes(report).forEach(line -> console.note("banyan: " + line));
         if (!report.succeeded()) {
-            throw new CommandFailedException(failure(report));
+            throw new CommandFailedException(failureMessage(report));
         }
         if (!json) {
             console.print(console.styled("fg(green)", DeploymentText.summary(report)));
@@ -120,7 +120,7 @@ public final class RolloutMonitor {
             while (!report.finished()
                     && limit.filter(time -> System.nanoTime() - startNanos > time.toNanos())
                             .isEmpty()) {
-                report = next(client, report);
+                report = pollAgain(client, report);
                 show(report);
             }
             return report;
@@ -128,16 +128,16 @@ public final class RolloutMonitor {
     }
 
     private String continuationMessage(DeploymentReport started) {
-        String shows = command("deployment status", started) + " shows it";
+        String shows = quotedCommand("deployment status", started) + " shows it";
         if (!showsProgress) {
             return "the repair continues; " + shows;
         }
         return started.generation().action().equals("rollback")
                 ? "the rollback continues; " + shows
-                : "the rollout continues; " + shows + ", and " + command("rollback", started) + " undoes it";
+                : "the rollout continues; " + shows + ", and " + quotedCommand("rollback", started) + " undoes it";
     }
 
-    private static DeploymentReport next(DeploymentClient client, DeploymentReport report) {
+    private static DeploymentReport pollAgain(DeploymentClient client, DeploymentReport report) {
         for (int errors = 1; ; errors++) {
             Waiting.pause(POLL_INTERVAL);
             try {
@@ -148,7 +148,7 @@ public final class RolloutMonitor {
                     throw new CommandFailedException(
                             e.getMessage()
                                     + "; the result is unknown, because the rollout continues without this command, even if the node has failed; 'banyan deployment status "
-                                    + DeploymentText.arguments(report) + "' on any deployer shows it",
+                                    + DeploymentText.commandArguments(report) + "' on any deployer shows it",
                             e);
                 }
             }
@@ -160,28 +160,28 @@ public final class RolloutMonitor {
             return;
         }
         if (!report.driver().equals(driver)) {
-            progress("  " + report.driver() + " has taken over from " + driver);
+            printProgressLine("  " + report.driver() + " has taken over from " + driver);
             driver = report.driver();
         }
         int first = report.wave() - report.waveSizes().size();
         for (wave = Math.max(wave, first); wave < report.wave(); wave++) {
-            progress("  wave " + (wave + 1) + ": activating "
+            printProgressLine("  wave " + (wave + 1) + ": activating "
                     + Format.count(report.waveSizes().get(wave - first), "member", "members"));
         }
         for (DeploymentStatus.Failure failure : report.failures()) {
             if (!failure.detail().isEmpty() && reportedFailures.add(failure.member())) {
-                progress("  " + failure.member() + ": " + failure.detail());
-                failure.output().forEach(line -> progress("    " + line));
+                printProgressLine("  " + failure.member() + ": " + failure.detail());
+                failure.output().forEach(line -> printProgressLine("    " + line));
             }
         }
         String state = report.generation().state();
         boolean isDue = !tally.equals(DeploymentText.tally(report))
                 && System.nanoTime() - tallyNanos > TALLY_INTERVAL.toNanos();
-        if (!report.finished() && (isDue || !shownStage.equals(state + report.reason()))) {
-            shownStage = state + report.reason();
+        if (!report.finished() && (isDue || !shownState.equals(state + report.reason()))) {
+            shownState = state + report.reason();
             tally = DeploymentText.tally(report);
             tallyNanos = System.nanoTime();
-            progress("  " + DeploymentText.word(state)
+            printProgressLine("  " + DeploymentText.displayName(state)
                     + (report.reason().isEmpty() || state.equals("ROLLING_BACK") ? "" : " (" + report.reason() + ")")
                     + (tally.isEmpty() ? "" : ": " + tally) + advice(report));
         }
@@ -189,22 +189,22 @@ public final class RolloutMonitor {
 
     private String advice(DeploymentReport report) {
         if (report.reason().startsWith("the outcome of the migration")) {
-            return "; check it, and run " + command("deployment resume --migration retry", report)
+            return "; check it, and run " + quotedCommand("deployment resume --migration retry", report)
                     + " or the same with --migration skip";
         }
         if (report.reason().contains("known targets")) {
-            return "; waiting for them, or for " + command("deployment resume --ignore-offline", report);
+            return "; waiting for them, or for " + quotedCommand("deployment resume --ignore-offline", report);
         }
         if (report.generation().state().equals("PAUSED") && report.reason().startsWith("its driver")) {
-            return "; waiting for a deployer to take over, or for " + command("deployment resume", report);
+            return "; waiting for a deployer to take over, or for " + quotedCommand("deployment resume", report);
         }
         return List.of("PAUSED", "AWAITING_PROMOTION")
                         .contains(report.generation().state())
-                ? "; waiting for " + command("deployment resume", report)
+                ? "; waiting for " + quotedCommand("deployment resume", report)
                 : "";
     }
 
-    private void progress(String line) {
+    private void printProgressLine(String line) {
         if (json) {
             console.note(line);
         } else {
@@ -214,7 +214,7 @@ public final class RolloutMonitor {
 
     /** Prints each distinct warning of the members in the state {@code CURRENT} once. */
     private void noteWarnings(DeploymentReport report) {
-        report.in(MemberState.CURRENT).stream()
+        report.membersIn(MemberState.CURRENT).stream()
                 .filter(member -> !member.detail().isEmpty())
                 .collect(Collectors.groupingBy(Member::detail, LinkedHashMap::new, Collectors.toList()))
                 .entrySet()
@@ -224,32 +224,32 @@ public final class RolloutMonitor {
                         "banyan: on " + DeploymentText.names(warning.getValue()) + ", " + warning.getKey()));
     }
 
-    private void noteAbsent(DeploymentReport report) {
-        List<Member> offline = report.in(MemberState.OFFLINE);
+    private void noteOfflineAndRefusing(DeploymentReport report) {
+        List<Member> offline = report.membersIn(MemberState.OFFLINE);
         if (!offline.isEmpty()) {
             console.note("banyan: offline, and catching up later: "
                     + Format.names(offline.stream().map(Member::name).toList()));
         }
-        List<Member> refusing = report.in(MemberState.REFUSED);
+        List<Member> refusing = report.membersIn(MemberState.REFUSED);
         if (!refusing.isEmpty()) {
             console.note("banyan: refused by " + DeploymentText.names(refusing) + ": "
                     + refusing.get(0).detail());
         }
     }
 
-    private String failure(DeploymentReport report) {
+    private String failureMessage(DeploymentReport report) {
         GenerationLine generation = report.generation();
         if (!report.finished()) {
             return "timed out (" + DeploymentText.summary(report) + "), and " + continuationMessage(report);
         }
-        List<Member> troubled = DeploymentText.troubled(report);
+        List<Member> troubled = DeploymentText.troubledMembers(report);
         String unhealthy = troubled.isEmpty()
                 ? ""
                 : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.get(0)) + ")";
         if (generation.state().equals("SUPERSEDED")) {
             return "the rollout of " + DeploymentText.title(report) + " was " + report.reason();
         }
-        List<Member> refusing = report.in(MemberState.REFUSED).stream()
+        List<Member> refusing = report.membersIn(MemberState.REFUSED).stream()
                 .filter(member -> !generation.version().startsWith(member.version()))
                 .toList();
         if (generation.action().equals("rollback") && troubled.isEmpty() && !refusing.isEmpty()) {
@@ -263,16 +263,16 @@ public final class RolloutMonitor {
                             : " is incomplete on " + unhealthy + "; "
                                     + (troubled.get(0).state() == MemberState.UNCHANGED
                                             ? "stop the service there, or deploy another version"
-                                            : command("deployment status --repair", report) + " tries again"));
+                                            : quotedCommand("deployment status --repair", report) + " tries again"));
         }
-        List<Member> restored = report.in(MemberState.UNCHANGED).stream()
+        List<Member> restored = report.membersIn(MemberState.UNCHANGED).stream()
                 .filter(member -> member.detail().isEmpty())
                 .toList();
         String outcome = generation.state().equals("ROLLED_BACK")
                 ? "rolled back to version " + DeploymentText.version(generation.stableVersion())
                         + (unhealthy.isEmpty() ? "" : ", but incomplete on " + unhealthy)
                 : report.reason().startsWith("paused")
-                        ? command("deployment resume", report) + " tries again"
+                        ? quotedCommand("deployment resume", report) + " tries again"
                         : "there is no earlier deployment to return to"
                                 + (restored.isEmpty()
                                         ? ""
@@ -282,7 +282,7 @@ public final class RolloutMonitor {
         return "the rollout of " + DeploymentText.title(report) + " " + report.reason() + "; " + outcome;
     }
 
-    private String command(String words, DeploymentReport report) {
-        return "'banyan " + words + " " + DeploymentText.arguments(report) + node.typed() + "'";
+    private String quotedCommand(String words, DeploymentReport report) {
+        return "'banyan " + words + " " + DeploymentText.commandArguments(report) + node.asArguments() + "'";
     }
 }

@@ -10,7 +10,7 @@ interface ContentSource {
     /**
      * The content from an offset to its end.
      *
-     * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN}
+     * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN_LENGTH}
      * @param from where the content comes from, as the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version identifies the content: two responses with the same version are parts of the same content
      * @param isSegmented whether the content is too large for the node's cache, so that only this command can keep an interrupted download
@@ -18,14 +18,14 @@ interface ContentSource {
     record Opened(InputStream body, long bytes, String from, String version, boolean isSegmented) {}
 
     /** The origin is unreachable or overloaded. */
-    final class Outage extends IOException {
+    final class OriginUnavailableException extends IOException {
         private static final long serialVersionUID = 1;
 
         final boolean answered;
         final transient Optional<Duration> retryAfter;
 
         /** @param answered whether the origin sent a status */
-        Outage(String message, boolean answered, Optional<Duration> retryAfter) {
+        OriginUnavailableException(String message, boolean answered, Optional<Duration> retryAfter) {
             super(message);
             this.answered = answered;
             this.retryAfter = retryAfter;
@@ -33,7 +33,7 @@ interface ContentSource {
     }
 
     /** The origin cannot prove that it still serves the content of which a part has been downloaded. */
-    final class Changed extends IOException {
+    final class ContentChangedException extends IOException {
         private static final long serialVersionUID = 1;
     }
 

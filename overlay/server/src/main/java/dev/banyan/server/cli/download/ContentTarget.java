@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.Permissions;
-import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.transfer.FileNames;
@@ -40,7 +40,7 @@ final class ContentTarget implements AutoCloseable {
     private Consumer<String> notes = note -> {};
 
     /** The content version to record when {@link #close} keeps an incomplete file; null if that file is to be deleted. */
-    private @Nullable String keptVersion;
+    private @Nullable String resumableVersion;
 
     private boolean hasExitHook;
 
@@ -141,7 +141,7 @@ final class ContentTarget implements AutoCloseable {
         try {
             out.close();
             String permissions = Permissions.of(tempFile);
-            Optional<String> version = partial.takeInto(tempFile);
+            Optional<String> version = partial.claimInto(tempFile);
             if (version.isPresent() && !Permissions.of(tempFile).equals(permissions)) {
                 Permissions.set(tempFile, permissions);
             }
@@ -169,7 +169,7 @@ final class ContentTarget implements AutoCloseable {
     synchronized void keepIfInterrupted(String version) {
         requireOpen();
         if (partial != null) {
-            keptVersion = version;
+            resumableVersion = version;
             if (!hasExitHook) {
                 Runtime.getRuntime().addShutdownHook(exitHook);
                 hasExitHook = true;
@@ -182,7 +182,7 @@ final class ContentTarget implements AutoCloseable {
         try {
             out.write(content, 0, length);
         } catch (IOException e) {
-            keptVersion = null;
+            resumableVersion = null;
             throw new CommandFailedException(
                     "cannot write " + (tempFile == null ? "to stdout" : tempFile) + ": " + e.getMessage(), e);
         }
@@ -205,7 +205,7 @@ final class ContentTarget implements AutoCloseable {
 
     /** Discards what has been written. */
     synchronized void restart() {
-        keptVersion = null;
+        resumableVersion = null;
         try {
             if (tempFile != null && out instanceof FileOutputStream file) {
                 file.getChannel().truncate(0);
@@ -219,7 +219,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Whether the content has the required digest, or no digest is required. Call this only after the last write. */
-    boolean hasDigest() {
+    boolean matchesDigest() {
         return digest.isEmpty() || digest.get().equals(foundDigest());
     }
 
@@ -231,10 +231,10 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Verifies the digest and commits the file. */
-    synchronized void finish() {
+    synchronized void commit() {
         requireOpen();
-        keptVersion = null;
-        if (!hasDigest()) {
+        resumableVersion = null;
+        if (!matchesDigest()) {
             throw new CommandFailedException("the content has the digest " + foundDigest() + ", not "
                     + digest.orElseThrow() + " (--digest)" + (file == null ? "" : "; nothing was written"));
         }
@@ -243,7 +243,7 @@ final class ContentTarget implements AutoCloseable {
             if (tempFile != null && file != null) {
                 out.close();
                 inheritAccess(file, tempFile);
-                Replacement.system().move(tempFile, file);
+                AtomicRenamer.system().move(tempFile, file);
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + (file == null ? "to stdout" : file) + ": " + e, e);
@@ -284,13 +284,13 @@ final class ContentTarget implements AutoCloseable {
     private synchronized void keepOrDelete(Path temporary) throws IOException {
         try {
             out.close();
-            if (partial != null && keptVersion != null && bytes > 0) {
-                partial.keep(temporary, keptVersion);
+            if (partial != null && resumableVersion != null && bytes > 0) {
+                partial.keep(temporary, resumableVersion);
                 notes.accept("banyan: kept " + bytes + " bytes in " + partial.path()
                         + "; repeat the command to resume, or delete that file");
             }
         } finally {
-            keptVersion = null;
+            resumableVersion = null;
             Threads.removeShutdownHook(exitHook);
             Files.deleteIfExists(temporary);
         }

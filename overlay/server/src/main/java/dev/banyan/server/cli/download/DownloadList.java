@@ -100,7 +100,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         BitSet nested = new BitSet();
         HttpUrl previous = first.url();
         for (Span span : lines) {
-            Entry entry = entry(span, previous::parseSibling);
+            Entry entry = entry(span, previous::parseLikelySameServer);
             previous = entry.url();
             requireSameServer(first, entry);
             int known = names.putIfAbsent(key(entry), size());

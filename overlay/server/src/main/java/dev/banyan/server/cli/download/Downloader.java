@@ -3,7 +3,7 @@ package dev.banyan.server.cli.download;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.base.threads.Lazy;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -31,7 +31,7 @@ final class Downloader implements AutoCloseable {
     /** A shutdown hook that tells the user that the node continues the download. */
     private final Thread exitNotice;
 
-    private final Set<ContentTarget> throughNode = ConcurrentHashMap.newKeySet();
+    private final Set<ContentTarget> targetsServedByNode = ConcurrentHashMap.newKeySet();
 
     private final Set<String> reportedReasons = new HashSet<>();
     private @Nullable AdminClient client;
@@ -39,18 +39,18 @@ final class Downloader implements AutoCloseable {
     /** Why there is no client; null until the first download has looked for the node. */
     private @Nullable String noNodeReason;
     /** Created only if the command downloads from the origin itself. */
-    private final Lazy<Origin> origin;
+    private final Lazy<OriginClient> origin;
 
     Downloader(Console console, NodeOptions node, Netrc netrc, Duration timeout) {
         this.console = console;
         this.node = node;
         this.netrc = netrc;
         this.timeout = timeout;
-        this.origin = new Lazy<>(() -> Origin.of(node.originSettingsOrDefaults(), netrc::login));
+        this.origin = new Lazy<>(() -> OriginClient.of(node.originSettingsOrDefaults(), netrc::login));
         this.exitNotice = new Thread(() -> {
-            if (!throughNode.isEmpty()) {
+            if (!targetsServedByNode.isEmpty()) {
                 console.note("banyan: the node continues the download if it fits into the cache; 'banyan transfer list"
-                        + node.typed() + "' shows it, and 'banyan transfer cancel' stops it");
+                        + node.asArguments() + "' shows it, and 'banyan transfer cancel' stops it");
             }
         });
         Runtime.getRuntime().addShutdownHook(exitNotice);
@@ -67,20 +67,20 @@ final class Downloader implements AutoCloseable {
      */
     String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> display) {
         Function<String, ContentSource> direct = reason -> {
-            throughNode.remove(target);
+            targetsServedByNode.remove(target);
             return direct(uri, options, reason);
         };
         try {
             ContentSource first = firstSource(uri, options, target);
             if (first instanceof NodeSource) {
-                throughNode.add(target);
+                targetsServedByNode.add(target);
             }
             String from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, display, timeout)
                     .run(first);
-            target.finish();
+            target.commit();
             return from;
         } finally {
-            throughNode.remove(target);
+            targetsServedByNode.remove(target);
         }
     }
 
@@ -109,12 +109,12 @@ final class Downloader implements AutoCloseable {
         if (reportedReasons.add(reason)) {
             console.note("banyan: downloading directly from the origin: " + reason);
         }
-        return new OriginSource(origin.get(), Origin.request(uri, options));
+        return new OriginSource(origin.get(), OriginClient.request(uri, options));
     }
 
     @Override
     public void close() {
         Threads.removeShutdownHook(exitNotice);
-        origin.ifStarted().ifPresent(Origin::close);
+        origin.ifStarted().ifPresent(OriginClient::close);
     }
 }

@@ -20,7 +20,7 @@ final class FilePatterns {
      *
      * @throws IllegalArgumentException if a range of characters is reversed
      */
-    static Predicate<String> select(List<String> include, List<String> exclude) {
+    static Predicate<String> pathFilter(List<String> include, List<String> exclude) {
         return anyOf(include.isEmpty() ? List.of("*") : include)
                 .and(anyOf(exclude).negate());
     }

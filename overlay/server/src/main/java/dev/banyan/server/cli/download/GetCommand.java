@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.core.Credentials;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
@@ -159,17 +159,18 @@ public final class GetCommand implements Runnable {
         list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
         FetchOptions options = UsageException.validating(() -> fetch.options(noOrigin));
         if (list.isGiven()) {
-            OutputDirectory directory = new OutputDirectory(directoryOr(""));
+            OutputDirectory directory = new OutputDirectory(outputDirectoryOr(""));
             getAll(
                     list.read(stdin, options, true),
                     downloader -> (entry, progress) -> getEntry(downloader, directory, entry, progress));
             return;
         }
         if (HubReference.hasHubScheme(url)) {
-            getSnapshot(UsageException.validating(() -> list.resolve(url, options, console, node, environment)));
+            getSnapshot(
+                    UsageException.validating(() -> list.resolveSnapshot(url, options, console, node, environment)));
             return;
         }
-        URI uri = UsageException.validating(() -> Origin.requireUri(url));
+        URI uri = UsageException.validating(() -> OriginClient.requireUri(url));
         boolean piped = STDOUT.equals(output);
         if (piped && json) {
             throw new UsageException("--json cannot be combined with -o -, because both write to stdout");
@@ -178,7 +179,7 @@ public final class GetCommand implements Runnable {
             throw new UsageException(
                     "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
-        Path file = piped ? Path.of(STDOUT) : output == null ? namedAfter(uri) : parseOutputPath(output);
+        Path file = piped ? Path.of(STDOUT) : output == null ? defaultOutputFile(uri) : parseOutputPath(output);
         Netrc netrc = Netrc.read(console, environment);
         boolean isPrivate = hasCredentials(uri, options, netrc);
         if (piped && isPrivate) {
@@ -198,20 +199,20 @@ public final class GetCommand implements Runnable {
                 HttpUrl.of(uri), netrc.addLogin(uri, options).headers());
     }
 
-    private Path directoryOr(String name) {
+    private Path outputDirectoryOr(String name) {
         return (outputDirectory == null ? Path.of(name) : outputDirectory).normalize();
     }
 
     private void getSnapshot(HubSnapshot snapshot) {
-        Path root = directoryOr(snapshot.reference().name());
+        Path root = outputDirectoryOr(snapshot.reference().name());
         HubDirectory directory = new HubDirectory(console, root, snapshot);
         directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
             try {
                 directory.stage(entry, file -> download(downloader, entry, file, progress, (bytes, from) -> {}));
             } catch (CommandFailedException e) {
-                throw HubClient.explained(e);
+                throw HubClient.withHubAdvice(e);
             }
-            progress.reached(snapshot.file(entry).bytes());
+            progress.advanceTo(snapshot.file(entry).bytes());
         }));
         if (json) {
             console.printJson(new HubResult(
@@ -237,9 +238,9 @@ public final class GetCommand implements Runnable {
         long startNanos = System.nanoTime();
         Path file = directory.prepare(entry.name());
         Optional<Long> existingBytes =
-                entry.options().digest().flatMap(sha256 -> OutputDirectory.verifiedBytes(file, sha256));
+                entry.options().digest().flatMap(sha256 -> OutputDirectory.sizeIfVerified(file, sha256));
         if (existingBytes.isPresent()) {
-            progress.reached(existingBytes.get());
+            progress.advanceTo(existingBytes.get());
             printResult(file, existingBytes.get(), startNanos, "FILE");
             return;
         }
@@ -257,10 +258,10 @@ public final class GetCommand implements Runnable {
         try (ContentTarget target = ContentTarget.file(file, entry.options().digest(), isPrivate)) {
             withinTimeout(() -> {
                 String from = downloader.download(entry.url().toUri(), entry.options(), target, bytes -> {
-                    progress.total(bytes);
+                    progress.setTotal(bytes);
                     return progress;
                 });
-                progress.reached(target.bytes());
+                progress.advanceTo(target.bytes());
                 done.accept(target.bytes(), from);
             });
         }
@@ -274,7 +275,7 @@ public final class GetCommand implements Runnable {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new CommandFailedException(
-                    "the download did not finish within " + Durations.text(timeout)
+                    "the download did not finish within " + Durations.format(timeout)
                             + " (--timeout); if a node is running, repeat the command to resume",
                     e);
         } catch (InterruptedException e) {
@@ -297,13 +298,13 @@ public final class GetCommand implements Runnable {
                         node.client(),
                         uri,
                         downloader.netrc().addLogin(uri, options),
-                        targets.others(console, node.client()),
+                        targets.otherMembers(console, node.client()),
                         0));
         String from = downloader.download(
                 uri,
                 options,
                 target,
-                bytes -> noProgress ? done -> {} : console.steadyProgress("downloading", bytes, ""));
+                bytes -> noProgress ? done -> {} : console.progressOrLog("downloading", bytes, ""));
         if (file != null) {
             printResult(file, target.bytes(), startNanos, from);
         }
@@ -331,7 +332,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    private Path namedAfter(URI uri) {
+    private Path defaultOutputFile(URI uri) {
         String last = HttpUrl.of(uri).lastSegment();
         FileNames.violation(last).ifPresent(rule -> {
             throw new UsageException("cannot write '" + last + "': " + rule + " (-o FILE)");
@@ -339,6 +340,6 @@ public final class GetCommand implements Runnable {
         if (!FileNames.isValid(last)) {
             throw new UsageException("the URL does not end with a file name; give one with -o FILE");
         }
-        return FileNames.requireOwn(Path.of(last));
+        return FileNames.requireNoNameClash(Path.of(last));
     }
 }

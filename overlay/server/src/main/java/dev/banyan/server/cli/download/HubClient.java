@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.Retries;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * @param endpoint the hub's URL, without a trailing slash
  * @param options the options of every request, including the credentials
  */
-record HubClient(Console console, Origin origin, String endpoint, FetchOptions options, HubReference reference) {
+record HubClient(Console console, OriginClient origin, String endpoint, FetchOptions options, HubReference reference) {
     private static final Pattern COMMIT = Pattern.compile("[0-9a-f]{40}");
     private static final Pattern DIGEST = Pattern.compile("git:[0-9a-f]{40}|sha256:[0-9a-f]{64}");
     private static final Pattern UNSAFE_PATH = Pattern.compile("(^|/)\\.{0,2}(/|$)|[\\p{Cc}\\\\]");
@@ -54,7 +54,7 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
     HubSnapshot snapshot(Predicate<String> isWanted) {
         String commit = COMMIT.matcher(reference.revision()).matches()
                 ? reference.revision()
-                : get("revision/" + quote(reference.revision()) + "?expand=sha")
+                : get("revision/" + urlEncode(reference.revision()) + "?expand=sha")
                         .body()
                         .path("sha")
                         .asText();
@@ -105,13 +105,13 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
             throw failure("the hub withholds the digest of " + path + "; if the repository is gated, " + ACCESS_ADVICE);
         }
         String url = endpoint + "/" + reference.repository() + "/resolve/" + commit + "/"
-                + quote(path).replace("%2F", "/");
+                + urlEncode(path).replace("%2F", "/");
         return new DownloadList.Entry(
                 0, HttpUrl.parse(url), digest.startsWith(Sha256.PREFIX) ? options.withDigest(digest) : options, path);
     }
 
     /** Encodes like the hub's client, because the URL of a small file is part of its cache key. */
-    private static String quote(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8)
                 .replace("+", "%20")
                 .replace("*", "%2A")
@@ -120,25 +120,25 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
 
     private Page get(String target) {
         String url = String.join("/", endpoint, "api", reference.type(), reference.owner(), reference.name(), target);
-        Retries retries = Retries.upTo(RETRY_AFTER_MAX);
+        Retries retries = Retries.forClient(RETRY_AFTER_MAX);
         while (true) {
             Duration wait;
-            try (OriginAnswer answer = origin.ask(Origin.requireUri(url), options, "GET")) {
+            try (OriginResponse answer = origin.sendToUri(OriginClient.requireUri(url), options, "GET")) {
                 if (answer.status() == ResponseHead.OK) {
                     String body = new String(answer.body().readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8);
                     return new Page(Json.read(body, JsonNode.class), ResponseHead.nextPage(answer.headers("Link")));
                 }
-                wait = retries.afterOutage(true, answer.retryAfter(), 0, System.nanoTime())
+                wait = retries.delayAfterOutage(true, answer.retryAfter(), 0, System.nanoTime())
                         .filter(time -> ResponseHead.isTransient(answer.status()))
                         .orElseThrow(() -> refusal(answer));
                 answer.retryAfter()
                         .ifPresent(time -> console.note(
-                                "banyan: retrying after " + Durations.text(time) + ", as the hub requests"));
+                                "banyan: retrying after " + Durations.format(time) + ", as the hub requests"));
             } catch (JsonProcessingException e) {
                 throw failure("the response is not JSON of at most " + PAGE_BYTES_MAX + " bytes; check HF_ENDPOINT");
             } catch (IOException e) {
-                wait = OriginException.in(e)
-                        .flatMap(known -> retries.after(known, 0, System.nanoTime()))
+                wait = OriginException.findIn(e)
+                        .flatMap(known -> retries.delayAfterFailure(known, 0, System.nanoTime()))
                         .orElseThrow(() -> failure(String.valueOf(e.getMessage())));
             }
             Waiting.pause(wait);
@@ -146,14 +146,14 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
     }
 
     /** Adapts the advice in a download's error message, which is written for a plain URL, to a hub repository. */
-    static CommandFailedException explained(CommandFailedException failure) {
+    static CommandFailedException withHubAdvice(CommandFailedException failure) {
         String message = String.valueOf(failure.getMessage())
                 .replace("pass credentials in a header", "for a gated repository, " + ACCESS_ADVICE)
                 .replace("(--digest)", "as listed");
         return new CommandFailedException(message, failure);
     }
 
-    private CommandFailedException refusal(OriginAnswer answer) {
+    private CommandFailedException refusal(OriginResponse answer) {
         if (answer.header("X-Error-Code").orElse("").equals("RevisionNotFound")) {
             return failure("it has no revision '" + reference.revision() + "'; write a slash in a revision as %2F");
         }

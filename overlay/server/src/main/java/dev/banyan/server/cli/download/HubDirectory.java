@@ -2,7 +2,7 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
@@ -59,7 +59,7 @@ final class HubDirectory {
      */
     void update(Runnable stageAll) {
         for (DownloadList.Entry entry : snapshot.selected()) {
-            if (!ListLine.isRelativePath(entry.name())
+            if (!ListLine.isSafeRelativePath(entry.name())
                     || entry.name().split("/", 2)[0].equalsIgnoreCase(STATE_DIRECTORY)) {
                 throw new CommandFailedException("cannot write '" + entry.name() + "' here; omit it with --exclude");
             }
@@ -82,7 +82,7 @@ final class HubDirectory {
             (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
                     .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
             for (Map.Entry<String, Path> file : staged.entrySet()) {
-                Replacement.system().move(file.getValue(), output.prepare(file.getKey()));
+                AtomicRenamer.system().move(file.getValue(), output.prepare(file.getKey()));
             }
             try (DirectoryStream<Path> abandoned =
                     Files.newDirectoryStream(root.resolve(STATE_DIRECTORY), "{staged,.banyan}-*")) {
@@ -129,7 +129,7 @@ final class HubDirectory {
 
     private static boolean hasDigest(Path file, String digest) {
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                && OutputDirectory.verifiedBytes(file, digest).isPresent();
+                && OutputDirectory.sizeIfVerified(file, digest).isPresent();
     }
 
     /** Deletes the files that are about to be replaced, and unmodified recorded files that the new commit lacks or has changed. */
@@ -146,7 +146,7 @@ final class HubDirectory {
             if (now == null || !now.digest().equals(recorded.get(name))) {
                 String digest = Objects.requireNonNull(recorded.remove(name));
                 if (!staged.containsKey(name)
-                        && ListLine.isRelativePath(name)
+                        && ListLine.isSafeRelativePath(name)
                         && hasDigest(root.resolve(name), digest)) {
                     outdated.add(output.prepare(name));
                     console.note("banyan: deleting " + name + ", which belongs to another commit");

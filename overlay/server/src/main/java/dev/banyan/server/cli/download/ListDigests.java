@@ -15,18 +15,18 @@ final class ListDigests {
     /** A digest that follows a label, as in {@code md5:...} or, in the form of Subresource Integrity, {@code sha384-...}. */
     private static final String LABELLED = LABEL + "(?:[:=]\\h?[\\w+/:=-]{8}|-[\\w+/]{22})";
 
-    private static final String BARE = "\\p{XDigit}{32,}+(?![\\w./-])";
-    private static final String ANY = "(?:" + LABELLED + "|" + BARE + ")";
+    private static final String BARE_HEX = "\\p{XDigit}{32,}+(?![\\w./-])";
+    private static final String ANY_DIGEST = "(?:" + LABELLED + "|" + BARE_HEX + ")";
 
     private static final Pattern SHA256 = Pattern.compile("(?i)(?:checksum=)?sha-?256[:=]\\h?(\\p{XDigit}{64})");
-    private static final Pattern IN_FRAGMENT = Pattern.compile("(?i)\\b(?:" + LABEL + "[:=]|" + ANY + ")");
+    private static final Pattern IN_FRAGMENT = Pattern.compile("(?i)\\b(?:" + LABEL + "[:=]|" + ANY_DIGEST + ")");
     private static final Pattern IN_COMMENT = Pattern.compile("(?is)#(?:\\h*+|\\H.*\\b)" + LABELLED);
     private static final Pattern IN_NAME = Pattern.compile(
-            "(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY + "|\\h\\w++=" + BARE);
+            "(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY_DIGEST + "|\\h\\w++=" + BARE_HEX);
 
     /** A digest appended to the URL as a CSV column. A list of hexadecimal identifiers does not match. */
     private static final Pattern APPENDED =
-            Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE + ")");
+            Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE_HEX + ")");
 
     /** The {@code checksum} query parameter of go-getter, which Terraform and Nomad use. */
     private static final Pattern PARAMETER = Pattern.compile("(?i)[?&]checksum=(" + LABEL + ":[^&]*)");

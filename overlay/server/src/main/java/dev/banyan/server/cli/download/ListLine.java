@@ -19,13 +19,13 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final int LENGTH_MAX = 65_536;
     private static final Pattern SPACE = Pattern.compile("\\h+");
     private static final Pattern COMMENT = Pattern.compile("\\h#");
-    private static final Pattern NAME = Pattern.compile("\\hout=\\h*+");
+    private static final Pattern OUT_FIELD = Pattern.compile("\\hout=\\h*+");
     private static final Pattern QUOTED = Pattern.compile("(?s)(\"[^\"]*+\"|'[^']*+')(?:\\h++(#.*))?");
     private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z]\\w{0,11}$");
     private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
 
     /** The options of aria2's lists. Other words with an equals sign, such as {@code lr=0.1}, are valid in file names. */
-    private static final Pattern OPTION = Pattern.compile(
+    private static final Pattern ARIA2_OPTION = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 
     /** Removes surrounding tabs and spaces, including non-breaking ones. */
@@ -82,7 +82,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
             Matcher hash = COMMENT.matcher(text);
             int end = hash.find() ? hash.start() : text.length();
             String comment = trim(text.substring(end));
-            Matcher name = NAME.matcher(text).region(0, end);
+            Matcher name = OUT_FIELD.matcher(text).region(0, end);
             if (!name.find()) {
                 return new Fields(trim(text.substring(0, end)), Optional.empty(), false, comment);
             }
@@ -121,7 +121,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         boolean given = fields.name().isPresent();
         String name = fields.name().orElseGet(url::lastSegment);
         if (given && !fields.quoted()) {
-            if (name.startsWith("\"") || OPTION.matcher(name).find()) {
+            if (name.startsWith("\"") || ARIA2_OPTION.matcher(name).find()) {
                 throw new IllegalArgumentException("only a comment may follow out=NAME or out=\"NAME\"");
             }
             if (continuesName(name, fields.comment())) {
@@ -133,7 +133,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         if (violation.isPresent()) {
             throw new IllegalArgumentException("cannot write the output file: " + violation.get() + " (out=NAME)");
         }
-        if (!isRelativePath(name)) {
+        if (!isSafeRelativePath(name)) {
             throw new IllegalArgumentException(
                     given
                             ? "out=NAME must be a relative path inside the output directory, separated by '/'"
@@ -142,7 +142,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         return name;
     }
 
-    static boolean isRelativePath(String name) {
+    static boolean isSafeRelativePath(String name) {
         for (String segment : name.split("/", -1)) {
             if (!FileNames.isValid(segment)) {
                 return false;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
@@ -28,7 +28,7 @@ final class ListOptions {
     private static final int PARALLEL_DEFAULT = 4;
     private static final int PARALLEL_MAX = 16;
     private static final int LIST_BYTES_MAX = 16 << 20;
-    private static final Pattern LIST_NAME = Pattern.compile("[./].*|.*\\.(txt|list)");
+    private static final Pattern LIST_FILE_NAME = Pattern.compile("[./].*|.*\\.(txt|list)");
 
     @Option(
             names = {"-i", "--input-file"},
@@ -73,7 +73,7 @@ final class ListOptions {
         }
         String argument = given.matchedPositionalValue(0, "");
         // Reject only files whose name suggests a list: any other argument may be an image that is named like a file.
-        if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
+        if (LIST_FILE_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
         boolean isHub = HubReference.hasHubScheme(argument);
@@ -97,16 +97,16 @@ final class ListOptions {
      *
      * @throws IllegalArgumentException if the reference, a pattern or {@code HF_ENDPOINT} is malformed
      */
-    HubSnapshot resolve(
+    HubSnapshot resolveSnapshot(
             String text, FetchOptions options, Console console, NodeOptions node, Map<String, String> environment) {
         HubReference reference = HubReference.parse(text);
         HubEnvironment hub = new HubEnvironment(environment);
         String endpoint = hub.endpoint(node);
         FetchOptions authorized =
-                Netrc.read(console, environment).addLogin(Origin.requireUri(endpoint), hub.addToken(options));
-        try (Origin origin = Origin.of(node.originSettingsOrDefaults())) {
+                Netrc.read(console, environment).addLogin(OriginClient.requireUri(endpoint), hub.addToken(options));
+        try (OriginClient origin = OriginClient.of(node.originSettingsOrDefaults())) {
             HubSnapshot snapshot = new HubClient(console, origin, endpoint, authorized, reference)
-                    .snapshot(FilePatterns.select(include, exclude));
+                    .snapshot(FilePatterns.pathFilter(include, exclude));
             console.note("banyan: selected " + snapshot.selected().size() + " of "
                     + snapshot.files().size() + " files of " + snapshot);
             return snapshot;

@@ -24,8 +24,8 @@ final class ListRunner {
 
     // Guarded by this, as is the bar.
     private long doneBytes;
-    private long knownBytes;
-    private int knownCount;
+    private long knownSizeBytes;
+    private int knownSizeCount;
 
     ListRunner(Console console, List<DownloadList.Entry> list, Progress bar) {
         this.console = console;
@@ -87,10 +87,10 @@ final class ListRunner {
 
     /** Updates the bar. Entries whose size is not known yet are assumed to have the average size. */
     private synchronized void draw() {
-        long unknownBytes = knownBytes / Math.max(1, knownCount) * (entries.size() - knownCount);
-        bar.total(Math.max(doneBytes, knownBytes + unknownBytes));
-        bar.remark(succeededCount.get() + " of " + entries.size() + " files");
-        bar.reached(doneBytes);
+        long unknownBytes = knownSizeBytes / Math.max(1, knownSizeCount) * (entries.size() - knownSizeCount);
+        bar.setTotal(Math.max(doneBytes, knownSizeBytes + unknownBytes));
+        bar.setRemark(succeededCount.get() + " of " + entries.size() + " files");
+        bar.advanceTo(doneBytes);
     }
 
     /** One entry's contribution to the bar. It does not decrease when the entry's download restarts. */
@@ -100,21 +100,21 @@ final class ListRunner {
         private long reachedBytes;
 
         @Override
-        public void total(long bytes) {
+        public void setTotal(long bytes) {
             synchronized (ListRunner.this) {
-                knownCount += known ? 0 : 1;
+                knownSizeCount += known ? 0 : 1;
                 known = true;
-                knownBytes += bytes - totalBytes;
+                knownSizeBytes += bytes - totalBytes;
                 totalBytes = bytes;
             }
         }
 
         @Override
-        public void reached(long bytes) {
+        public void advanceTo(long bytes) {
             synchronized (ListRunner.this) {
                 doneBytes += Math.max(0, bytes - reachedBytes);
                 reachedBytes = Math.max(reachedBytes, bytes);
-                total(Math.max(totalBytes, reachedBytes));
+                setTotal(Math.max(totalBytes, reachedBytes));
                 draw();
             }
         }

@@ -74,7 +74,7 @@ public final class MirrorCommand {
                 throw CommandFailedException.usage(
                         "--undo is supported only for containerd, and not together with --write");
             }
-            change(undoDirectory, ContainerdSetup::undo);
+            changeContainerd(undoDirectory, ContainerdSetup::undo);
             return;
         }
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
@@ -90,10 +90,10 @@ public final class MirrorCommand {
         Optional<Path> caFile =
                 OriginSettings.from(banyan.section("origin"), Optional.empty()).caFile();
         if (directory == null) {
-            ClientSetup.of(client, settings, caFile, Path.of("/etc")).forEach(console::print);
+            ClientSetup.generate(client, settings, caFile, Path.of("/etc")).forEach(console::print);
         } else if (client == ClientSetup.Client.CONTAINERD) {
-            change(directory, setup -> setup.write(settings, caFile));
-            RuntimeSurvey.unread(directory, Path.of("/")).ifPresent(console::error);
+            changeContainerd(directory, setup -> setup.write(settings, caFile));
+            RuntimeSurvey.warningIfUnused(directory, Path.of("/")).ifPresent(console::error);
         } else {
             throw CommandFailedException.usage(
                     "--write is supported only for containerd, whose mirrors have files of their own");
@@ -104,7 +104,7 @@ public final class MirrorCommand {
         void apply(ContainerdSetup setup) throws IOException;
     }
 
-    private void change(Path directory, Change change) {
+    private void changeContainerd(Path directory, Change change) {
         if (directory.toString().isEmpty()) {
             throw CommandFailedException.usage("DIR is empty; name containerd's config_path");
         }
@@ -112,7 +112,7 @@ public final class MirrorCommand {
             change.apply(new ContainerdSetup(directory, console::print, console::error));
         } catch (IOException e) {
             throw new CommandFailedException(
-                    ContainerdSetup.reason(e) + (Files.isWritable(directory) ? "" : "; run this as root"), e);
+                    ContainerdSetup.describeFailure(e) + (Files.isWritable(directory) ? "" : "; run this as root"), e);
         }
     }
 }

@@ -8,8 +8,8 @@ final class NameIndex {
     static final int NONE = -1;
 
     // FNV-1a, which yields the hashes of all prefixes in one pass.
-    private static final long BASIS = 0xcbf29ce484222325L;
-    private static final long PRIME = 0x100000001b3L;
+    private static final long FNV_BASIS = 0xcbf29ce484222325L;
+    private static final long FNV_PRIME = 0x100000001b3L;
 
     private final long[] hashes;
     private final int[] entries;
@@ -25,9 +25,9 @@ final class NameIndex {
 
     /** Adds an entry and returns {@link #NONE}, or returns the entry that already has the name. */
     int putIfAbsent(String name, int entry) {
-        long hash = BASIS;
+        long hash = FNV_BASIS;
         for (int i = 0; i < name.length(); i++) {
-            hash = (hash ^ name.charAt(i)) * PRIME;
+            hash = (hash ^ name.charAt(i)) * FNV_PRIME;
         }
         int slot = slot(hash, name, name.length());
         int known = entries[slot];
@@ -40,13 +40,13 @@ final class NameIndex {
 
     /** Returns an entry whose name is a directory in the path, or {@link #NONE}. */
     int ancestorOf(String path) {
-        long hash = BASIS;
+        long hash = FNV_BASIS;
         int found = NONE;
         for (int i = 0; i < path.length() && found == NONE; i++) {
             if (path.charAt(i) == '/') {
                 found = entries[slot(hash, path, i)];
             }
-            hash = (hash ^ path.charAt(i)) * PRIME;
+            hash = (hash ^ path.charAt(i)) * FNV_PRIME;
         }
         return found;
     }

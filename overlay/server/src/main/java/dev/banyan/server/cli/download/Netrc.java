@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -110,7 +110,7 @@ final class Netrc {
             return options;
         }
         Map<String, String> headers = new HashMap<>(options.headers());
-        headers.put("Authorization", Origin.basicAuthorization(login.get()));
+        headers.put("Authorization", OriginClient.basicAuthorization(login.get()));
         return options.withHeaders(headers);
     }
 }

@@ -42,13 +42,13 @@ final class NodeSource implements ContentSource {
     private final Netrc netrc;
     private final String requestId = UUID.randomUUID().toString();
     private final LocalFiles files;
-    private boolean bypassReported;
+    private boolean isUnsharedNoted;
 
     /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
 
     /** False while this command continues the partial file of an earlier command. */
-    private boolean hasRequestedStart;
+    private boolean hasRequestedFirstByte;
 
     NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc, LocalFiles files) {
         this.files = files;
@@ -66,14 +66,14 @@ final class NodeSource implements ContentSource {
     /** @throws NotSharedException if the command must download the content from the origin itself */
     @Override
     public Opened open(long position) throws IOException {
-        hasRequestedStart |= position == 0;
+        hasRequestedFirstByte |= position == 0;
         StreamedResponse response = client.downloads().fetch(uri, options, position, requestHeaders());
         if (response.status() != HttpURLConnection.HTTP_OK) {
             throw failure(response, position);
         }
         Optional<String> bypass = header(response, FetchHeaders.BYPASS);
-        if (bypass.isPresent() && !bypassReported) {
-            bypassReported = true;
+        if (bypass.isPresent() && !isUnsharedNoted) {
+            isUnsharedNoted = true;
             console.note("banyan: this download is not shared with other members: " + bypass.get());
         }
         long bytes = Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1"));
@@ -91,8 +91,8 @@ final class NodeSource implements ContentSource {
 
     private Map<String, String> requestHeaders() {
         Map<String, String> headers = new HashMap<>();
-        headers.put(FetchHeaders.REQUEST, requestId);
-        if (!hasRequestedStart) {
+        headers.put(FetchHeaders.REQUEST_ID, requestId);
+        if (!hasRequestedFirstByte) {
             headers.put(FetchHeaders.VERIFIES_DIGEST, "true");
         }
         files.output()
@@ -109,7 +109,7 @@ final class NodeSource implements ContentSource {
 
     private IOException failure(StreamedResponse response, long position) throws IOException {
         String body = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
-        String origin = header(response, FetchHeaders.ORIGIN).orElse("");
+        String origin = header(response, FetchHeaders.ORIGIN_STATUS).orElse("");
         Optional<String> loginHost = header(response, FetchHeaders.LOGIN_HOST)
                 .filter(host -> netrc.login(host).isPresent());
         if (loginHost.isPresent()) {
@@ -121,11 +121,11 @@ final class NodeSource implements ContentSource {
         }
         // The content has become shorter than what was received.
         boolean isBeyondEnd = position > 0 && response.status() == HttpURLConnection.HTTP_BAD_REQUEST;
-        if (isBeyondEnd || origin.equals(FetchHeaders.CHANGED)) {
-            return new Changed();
+        if (isBeyondEnd || origin.equals(FetchHeaders.CONTENT_CHANGED)) {
+            return new ContentChangedException();
         }
         if (response.status() == HttpURLConnection.HTTP_BAD_GATEWAY && !origin.equals(FetchHeaders.TIMEOUT)) {
-            return new Outage(
+            return new OriginUnavailableException(
                     Json.read(body, ErrorBody.class).error(),
                     origin.matches("\\d+"),
                     header(response, "Retry-After").map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));

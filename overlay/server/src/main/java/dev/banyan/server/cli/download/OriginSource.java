@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads content from its origin, without a node. */
 final class OriginSource implements ContentSource {
-    private final Origin origin;
+    private final OriginClient origin;
     private final OriginRequest request;
     /** The content that the origin last described; null before its first response. */
     private @Nullable OriginContent content;
 
-    OriginSource(Origin origin, OriginRequest request) {
+    OriginSource(OriginClient origin, OriginRequest request) {
         this.origin = origin;
         this.request = request;
     }
@@ -27,18 +27,18 @@ final class OriginSource implements ContentSource {
         try {
             return position == 0 ? start() : resume(position);
         } catch (OriginException e) {
-            if (e.isChanged()) {
-                throw new Changed();
+            if (e.isContentChanged()) {
+                throw new ContentChangedException();
             }
             if (e.isWorthRetrying()) {
-                throw new Outage(String.valueOf(e.getMessage()), e.status() > 0, e.retryAfter());
+                throw new OriginUnavailableException(String.valueOf(e.getMessage()), e.status() > 0, e.retryAfter());
             }
             throw new CommandFailedException(e);
         }
     }
 
     private Opened start() throws OriginException {
-        Origin.Opened response = origin.get(request);
+        OriginClient.ContentAndBody response = origin.get(request);
         content = response.content();
         return opened(response.content(), response.body().orElseThrow());
     }
@@ -54,7 +54,7 @@ final class OriginSource implements ContentSource {
     }
 
     private static Opened opened(OriginContent content, InputStream body) {
-        String version = content.representation().version().map(Sha256::hex).orElse("");
+        String version = content.representation().contentId().map(Sha256::hex).orElse("");
         return new Opened(body, content.bytes(), "ORIGIN", version, false);
     }
 }

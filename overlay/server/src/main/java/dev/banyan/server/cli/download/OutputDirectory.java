@@ -28,7 +28,7 @@ final class OutputDirectory {
     private static final int NAMES_MAX = 2 * DownloadList.ENTRIES_MAX;
 
     private final Path root;
-    private final UnaryOperator<Path> requireOwn;
+    private final UnaryOperator<Path> requireExactName;
 
     /**
      * The names of existing files in their exact case, by directory. Without this cache, downloading a list again would read a
@@ -39,13 +39,13 @@ final class OutputDirectory {
     private int nameCount;
 
     OutputDirectory(Path root) {
-        this(root, FileNames::requireOwn);
+        this(root, FileNames::requireNoNameClash);
     }
 
-    /** @param requireOwn rejects a name that differs from an existing one only in case or normalization; reads the directory */
-    OutputDirectory(Path root, UnaryOperator<Path> requireOwn) {
+    /** @param requireExactName rejects a name that differs from an existing one only in case or normalization; reads the directory */
+    OutputDirectory(Path root, UnaryOperator<Path> requireExactName) {
         this.root = root;
-        this.requireOwn = requireOwn;
+        this.requireExactName = requireExactName;
     }
 
     /** Returns the path for a validated name, and creates its parents. Rejects links, which may lead outside the directory. */
@@ -67,7 +67,7 @@ final class OutputDirectory {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new CommandFailedException(file + " is not a regular file; remove it, or write elsewhere");
         }
-        return !Files.exists(file) || isListed(file) ? file : requireOwn.apply(file);
+        return !Files.exists(file) || isListed(file) ? file : requireExactName.apply(file);
     }
 
     private synchronized boolean isListed(Path file) {
@@ -91,7 +91,7 @@ final class OutputDirectory {
     }
 
     /** Returns the size of the file if it exists and has the digest: {@code sha256:HEX}, or {@code git:HEX} for a Git blob. */
-    static Optional<Long> verifiedBytes(Path file, String digest) {
+    static Optional<Long> sizeIfVerified(Path file, String digest) {
         if (!Files.isReadable(file)) {
             return Optional.empty();
         }

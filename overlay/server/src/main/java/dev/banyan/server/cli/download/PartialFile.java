@@ -47,7 +47,7 @@ final class PartialFile {
     }
 
     /** Replaces an empty temporary file with the kept content, and returns its version. Content of another URL or format is discarded. */
-    Optional<String> takeInto(Path temporary) throws IOException {
+    Optional<String> claimInto(Path temporary) throws IOException {
         try {
             // In a shared directory, another user could have planted the file.
             if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)

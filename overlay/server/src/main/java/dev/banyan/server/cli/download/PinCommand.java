@@ -105,7 +105,7 @@ public final class PinCommand {
         requireAllResponded(report.unsupported(), report.unreported());
         if (report.removed().isEmpty()) {
             throw new CommandFailedException("no selected member has a pin named '" + name + "'; 'banyan pin list"
-                    + node.typed() + "' lists the names");
+                    + node.asArguments() + "' lists the names");
         }
     }
 

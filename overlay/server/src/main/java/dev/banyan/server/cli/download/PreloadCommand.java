@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.files.fetch.cache.Pins;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -79,7 +79,7 @@ import picocli.CommandLine.Spec;
         })
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
-    private static final String INCOMING = " (incoming)";
+    private static final String TEMPORARY_PIN_SUFFIX = " (incoming)";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
     private static final int LIST_HASH_CHARS = 12;
@@ -141,9 +141,9 @@ public final class PreloadCommand implements Runnable {
             new Lazy<>(() -> node.originSettings().http().sharing());
 
     /** The number of arbitrary recipients, or 0 if they are named. */
-    private int members;
+    private int recipientCount;
     /** The named recipients; empty for all. */
-    private List<String> names = List.of();
+    private List<String> recipients = List.of();
 
     private long startNanos;
     /** Whether a transfer has been requested. The first transfer starts even if the timeout has passed. */
@@ -169,40 +169,40 @@ public final class PreloadCommand implements Runnable {
             throw new UsageException("--to 0 selects no member; give a count of 1 or more");
         }
         boolean isNumber = to.size() == 1 && NUMBER.matcher(to.get(0)).matches();
-        members = isNumber ? Integer.parseInt(to.get(0)) : 0;
-        names = targets.isGiven()
-                ? targets.others(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
+        recipientCount = isNumber ? Integer.parseInt(to.get(0)) : 0;
+        recipients = targets.isGiven()
+                ? targets.otherMembers(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
-        if (isNumber && names.isEmpty() && !noPin) {
+        if (isNumber && recipients.isEmpty() && !noPin) {
             // Choose the members here rather than on the node, so that all files of a pin go to the same members.
             String self = node.client().status().name();
-            names = node.client().members().stream()
+            recipients = node.client().members().stream()
                     .map(MemberLine::name)
                     .filter(name -> !name.equals(self))
                     .toList();
         }
-        if (isNumber && !names.isEmpty()) {
-            List<String> shuffled = new ArrayList<>(names);
+        if (isNumber && !recipients.isEmpty()) {
+            List<String> shuffled = new ArrayList<>(recipients);
             Collections.shuffle(shuffled);
-            names = shuffled.subList(0, Math.min(members, shuffled.size()));
+            recipients = shuffled.subList(0, Math.min(recipientCount, shuffled.size()));
         }
         try {
             FetchOptions options = fetch.options(false);
             if (list.isGiven()) {
                 DownloadList entries = list.read(System.in, options, false);
-                preloadAll(nameOf(entries), "", entries, entry -> Optional.empty());
+                preloadAll(defaultPinName(entries), "", entries, entry -> Optional.empty());
             } else if (HubReference.hasHubScheme(content)) {
-                HubSnapshot model = list.resolve(content, options, console, node, System.getenv());
+                HubSnapshot model = list.resolveSnapshot(content, options, console, node, System.getenv());
                 preloadAll(
                         content,
                         model.commit(),
                         model.selected(),
                         entry -> Optional.of(model.file(entry).bytes()));
             } else if (content.contains("://")) {
-                URI uri = Origin.requireUri(content);
+                URI uri = OriginClient.requireUri(content);
                 FetchOptions login = Netrc.read(console, System.getenv()).addLogin(uri, options);
                 runPinned(
-                        address(HttpUrl.of(uri)),
+                        urlWithoutSecrets(HttpUrl.of(uri)),
                         "",
                         List.of(PinRequest.File.of(uri, login, Optional.empty())),
                         () -> preload(node.client(), uri, login));
@@ -215,13 +215,14 @@ public final class PreloadCommand implements Runnable {
     }
 
     /** The path of a list, or a hash of its URLs if it was piped. */
-    private String nameOf(DownloadList entries) {
+    private String defaultPinName(DownloadList entries) {
         String path = spec.commandLine().getParseResult().matchedOptionValue("-i", "");
         if (!path.equals("-") && !path.startsWith("/dev/") && Files.isRegularFile(Path.of(path))) {
             return Path.of(path).toAbsolutePath().normalize().toString();
         }
-        String urls =
-                noPin ? "" : entries.stream().map(entry -> address(entry.url())).collect(Collectors.joining(" "));
+        String urls = noPin
+                ? ""
+                : entries.stream().map(entry -> urlWithoutSecrets(entry.url())).collect(Collectors.joining(" "));
         return "list-" + Sha256.hex(urls).substring(0, LIST_HASH_CHARS);
     }
 
@@ -249,7 +250,7 @@ public final class PreloadCommand implements Runnable {
                     try {
                         begun = start(client, uri, netrc.addLogin(uri, entry.options()));
                     } catch (CommandFailedException e) {
-                        throw list.isGiven() ? e : HubClient.explained(e);
+                        throw list.isGiven() ? e : HubClient.withHubAdvice(e);
                     }
                     monitor().follow(client, begun, progress);
                 });
@@ -258,7 +259,7 @@ public final class PreloadCommand implements Runnable {
     }
 
     /** URLs whose queries select different content remain distinct when their secrets are removed. */
-    private String address(HttpUrl url) {
+    private String urlWithoutSecrets(HttpUrl url) {
         return sharing.get().address(url);
     }
 
@@ -275,8 +276,8 @@ public final class PreloadCommand implements Runnable {
         }
         String name = Objects.requireNonNullElse(pinName, defaultName);
         Function<String, PinRequest> named =
-                as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(names));
-        if (waiting.detaches() || !pinTemporarily(name, named.apply(name + INCOMING))) {
+                as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(recipients));
+        if (waiting.detaches() || !pinTemporarily(name, named.apply(name + TEMPORARY_PIN_SUFFIX))) {
             pinAndSend(named.apply(name), transfers);
             return;
         }
@@ -284,7 +285,7 @@ public final class PreloadCommand implements Runnable {
             transfers.run();
             pinAndSend(named.apply(name), () -> {});
         } finally {
-            node.client().storage().unpin(name + INCOMING, names);
+            node.client().storage().unpin(name + TEMPORARY_PIN_SUFFIX, recipients);
         }
     }
 
@@ -310,7 +311,7 @@ public final class PreloadCommand implements Runnable {
         StorageClient storage = node.client().storage();
         Optional<PinReport.Added> pin = storage.pin(request);
         pin.ifPresentOrElse(
-                added -> describe(name, added),
+                added -> notePinned(name, added),
                 () -> console.note("banyan: not pinned: the node runs an earlier release; upgrade or restart it"));
         transfers.run();
         if (pin.isEmpty()) {
@@ -334,12 +335,12 @@ public final class PreloadCommand implements Runnable {
         }
     }
 
-    private void describe(String name, PinReport.Added pin) {
+    private void notePinned(String name, PinReport.Added pin) {
         if (!pin.members().isEmpty()) {
             int percent = Collections.max(pin.members().values());
             console.note("banyan: pinned on " + Format.count(pin.members().size(), "member", "members")
                     + " until 'banyan pin remove "
-                    + ShellWord.of(name) + node.typed() + "'"
+                    + ShellWord.of(name) + node.asArguments() + "'"
                     + (percent < WARNING_PERCENT
                             ? ""
                             : "; pins take up to " + percent + "% of a cache, and other downloads share the rest"));
@@ -356,39 +357,44 @@ public final class PreloadCommand implements Runnable {
     }
 
     private SendReport start(AdminClient client, URI uri, FetchOptions options) {
-        if (hasStarted && remaining().filter(Duration::isNegative).isPresent()) {
+        if (hasStarted && remainingTime().filter(Duration::isNegative).isPresent()) {
             throw new CommandFailedException(
                     "--timeout has passed, so the remaining transfers were not started; repeat the command");
         }
         hasStarted = true;
-        return begin(console, client, uri, options, names, names.isEmpty() ? members : 0);
+        return begin(console, client, uri, options, recipients, recipients.isEmpty() ? recipientCount : 0);
     }
 
     private TransferMonitor monitor() {
-        WaitTarget wait = members > 0 ? new WaitTarget(members) : WaitTarget.FOR_ALL;
+        WaitTarget wait = recipientCount > 0 ? new WaitTarget(recipientCount) : WaitTarget.FOR_ALL;
         return new TransferMonitor(console, signals, node, waiting.detaches() ? WaitTarget.NONE : wait, json)
-                .within(remaining());
+                .withTimeout(remainingTime());
     }
 
     /** All transfers of an image or a list share one timeout. */
-    private Optional<Duration> remaining() {
+    private Optional<Duration> remainingTime() {
         return waiting.limit().map(time -> time.minusNanos(System.nanoTime() - startNanos));
     }
 
     /**
      * Starts a preload on the node.
      *
-     * @param names the names and labels of the recipients; empty for all members
-     * @param members the number of arbitrary recipients, or 0 if they are named
+     * @param recipients the names and labels of the recipients; empty for all members
+     * @param recipientCount the number of arbitrary recipients, or 0 if they are named
      */
     static SendReport begin(
-            Console console, AdminClient client, URI uri, FetchOptions options, List<String> names, int members) {
+            Console console,
+            AdminClient client,
+            URI uri,
+            FetchOptions options,
+            List<String> recipients,
+            int recipientCount) {
         return client.downloads()
                 .preload(
                         uri,
                         options,
-                        names,
-                        members,
+                        recipients,
+                        recipientCount,
                         () -> console.note("banyan: waiting for a download of this file that is already in progress"));
     }
 
@@ -407,7 +413,7 @@ public final class PreloadCommand implements Runnable {
         AdminClient client = node.client();
         StoredCredentials logins =
                 new StoredCredentials(System.getenv(), warning -> console.note("banyan: " + warning));
-        try (Origin origin = Origin.of(node.originSettings())) {
+        try (OriginClient origin = OriginClient.of(node.originSettings())) {
             ImageRegistry registry = ImageRegistry.of(origin, image, mirror, options.headers(), logins);
             ImageRegistry.Contents contents = registry.contents(platforms.contains(ALL) ? List.of() : machines);
             if (!contents.omitted().isEmpty()) {
@@ -434,7 +440,7 @@ public final class PreloadCommand implements Runnable {
         CommandFailedException failure = null;
         for (ImageRegistry.Part part : parts) {
             try {
-                ImageRegistry.Part now = registry.renewed(part);
+                ImageRegistry.Part now = registry.withFreshToken(part);
                 preload(client, now.uri(), now.options().withLimit(options.limitBitsPerSecond()));
             } catch (OriginException e) {
                 throw new CommandFailedException(e);

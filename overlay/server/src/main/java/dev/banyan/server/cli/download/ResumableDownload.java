@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The download of {@code banyan get}. Resumes after interruptions, and starts again if the content has changed. Not thread-safe. */
 final class ResumableDownload {
-    private static final int PART_BYTES = BlockChecksums.BLOCK_BYTES;
+    private static final int BUFFER_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
     /** A request that fails after at least this time may have hit the node's idle timeout, which also runs while the origin is slow. */
-    private static final Duration NODE_IDLE_MIN = Duration.ofSeconds(2);
+    private static final Duration NODE_IDLE_TIMEOUT_MIN = Duration.ofSeconds(2);
 
     private final Console console;
     private final String url;
     private final ContentTarget target;
-    private final Function<String, ContentSource> direct;
-    private final LongFunction<Progress> display;
+    private final Function<String, ContentSource> directSource;
+    private final LongFunction<Progress> openProgress;
     private final Retries retries;
 
     private @Nullable Progress progress;
@@ -41,23 +41,23 @@ final class ResumableDownload {
      * Prepares a download.
      *
      * @param url the URL without secrets, for messages
-     * @param direct returns a source that reads from the origin; its argument is the reason for bypassing the node
-     * @param display opens the progress display for the content's size
+     * @param directSource returns a source that reads from the origin; its argument is the reason for bypassing the node
+     * @param openProgress opens the progress display for the content's size
      * @param timeout the longest {@code Retry-After} delay to honour
      */
     ResumableDownload(
             Console console,
             String url,
             ContentTarget target,
-            Function<String, ContentSource> direct,
-            LongFunction<Progress> display,
+            Function<String, ContentSource> directSource,
+            LongFunction<Progress> openProgress,
             Duration timeout) {
         this.console = console;
         this.url = url;
         this.target = target;
-        this.direct = direct;
-        this.display = display;
-        this.retries = Retries.upTo(timeout);
+        this.directSource = directSource;
+        this.openProgress = openProgress;
+        this.retries = Retries.forClient(timeout);
     }
 
     /** Downloads the whole content, and returns where it came from, as in {@link ContentSource.Opened#from}. */
@@ -69,20 +69,20 @@ final class ResumableDownload {
                 long startNanos = System.nanoTime();
                 try {
                     copy(source.open(target.bytes()));
-                    if (!resumed || target.hasDigest() || !target.canRestart()) {
+                    if (!resumed || target.matchesDigest() || !target.canRestart()) {
                         return from;
                     }
                     // Without a digest, nothing proves that the bytes before and after the interruption belong to the
                     // same content.
                     restart();
-                } catch (ContentSource.Changed e) {
+                } catch (ContentSource.ContentChangedException e) {
                     restart();
                 } catch (NotSharedException e) {
-                    source = direct.apply(String.valueOf(e.getMessage()));
-                } catch (ContentSource.Outage e) {
-                    pause(e, e.answered, e.retryAfter);
+                    source = directSource.apply(String.valueOf(e.getMessage()));
+                } catch (ContentSource.OriginUnavailableException e) {
+                    awaitRetry(e, e.answered, e.retryAfter);
                 } catch (IOException e) {
-                    source = afterInterruption(source, e, Duration.ofNanos(System.nanoTime() - startNanos));
+                    source = recoverFromInterruption(source, e, Duration.ofNanos(System.nanoTime() - startNanos));
                 }
             }
         } finally {
@@ -94,22 +94,22 @@ final class ResumableDownload {
         try (InputStream body = opened.body()) {
             resumed = target.bytes() > 0;
             if (resumed && !version.equals(opened.version())) {
-                throw new ContentSource.Changed();
+                throw new ContentSource.ContentChangedException();
             }
             version = opened.version();
             from = resumed && !from.equals("UNDECIDED") ? from : opened.from();
             if (opened.isSegmented()) {
                 target.keepIfInterrupted(version);
             }
-            boolean hasLength = opened.bytes() != OriginContent.UNKNOWN;
+            boolean hasLength = opened.bytes() != OriginContent.UNKNOWN_LENGTH;
             if (progress == null && hasLength) {
-                progress = display.apply(opened.bytes());
+                progress = openProgress.apply(opened.bytes());
             }
-            byte[] part = new byte[PART_BYTES];
+            byte[] part = new byte[BUFFER_BYTES];
             for (int length = body.read(part); length >= 0; length = body.read(part)) {
                 target.write(part, length);
                 if (progress != null) {
-                    progress.reached(target.bytes());
+                    progress.advanceTo(target.bytes());
                 }
             }
             if (hasLength && target.bytes() != opened.bytes()) {
@@ -120,24 +120,24 @@ final class ResumableDownload {
     }
 
     /** Returns the source for the next attempt, after waiting if a back-off is due. */
-    private ContentSource afterInterruption(ContentSource source, IOException failure, Duration lasted) {
+    private ContentSource recoverFromInterruption(ContentSource source, IOException failure, Duration lasted) {
         if (source instanceof NodeSource node) {
             if (!node.isReachable()) {
-                return direct.apply("the node no longer responds");
+                return directSource.apply("the node no longer responds");
             }
-            if (lasted.compareTo(NODE_IDLE_MIN) >= 0) {
+            if (lasted.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
                 // Retry at once. The node times out requests to the origin itself, and reports that in a later
                 // response.
                 return source;
             }
         }
-        pause(failure, false, Optional.empty());
+        awaitRetry(failure, false, Optional.empty());
         return source;
     }
 
-    private void pause(IOException failure, boolean answered, Optional<Duration> retryAfter) {
-        String requested = retryAfter.map(Durations::text).orElse("");
-        Duration wait = retries.afterOutage(answered, retryAfter, target.bytes(), System.nanoTime())
+    private void awaitRetry(IOException failure, boolean answered, Optional<Duration> retryAfter) {
+        String requested = retryAfter.map(Durations::format).orElse("");
+        Duration wait = retries.delayAfterOutage(answered, retryAfter, target.bytes(), System.nanoTime())
                 .orElseThrow(() -> new CommandFailedException(
                         "cannot download " + url + ": " + failure.getMessage()
                                 + (requested.isEmpty()

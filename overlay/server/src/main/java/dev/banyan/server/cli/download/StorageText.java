@@ -19,7 +19,7 @@ final class StorageText {
     /** Formats the usage of one node: its entries, its total and its disks. */
     static List<String> of(StorageUsage usage, int width) {
         List<String> lines =
-                new ArrayList<>(entries(usage.abbreviated(ENTRIES_MAX).entries(), width));
+                new ArrayList<>(entryTable(usage.abbreviated(ENTRIES_MAX).entries(), width));
         lines.add("total " + Format.bytes(usage.bytes())
                 + (usage.limitBytes() == 0 ? "" : "; content is limited to " + Format.bytes(usage.limitBytes())));
         usage.disks()
@@ -40,7 +40,7 @@ final class StorageText {
                 .text("", 0);
         members.entrySet().stream()
                 .sorted(Comparator.comparingLong(
-                        member -> freeBytes(member.getValue()).orElse(Long.MAX_VALUE)))
+                        member -> leastFreeBytes(member.getValue()).orElse(Long.MAX_VALUE)))
                 .forEach(member -> {
                     StorageUsage usage = member.getValue();
                     table.row(List.of(
@@ -49,7 +49,7 @@ final class StorageText {
                             Format.bytes(usage.entries().stream()
                                     .mapToLong(StorageUsage.Entry::evictableBytes)
                                     .sum()),
-                            freeBytes(usage).stream()
+                            leastFreeBytes(usage).stream()
                                     .mapToObj(Format::bytes)
                                     .findAny()
                                     .orElse(""),
@@ -57,7 +57,7 @@ final class StorageText {
                 });
         List<String> lines = new ArrayList<>(table.lines(width));
         lines.add("");
-        lines.addAll(entries(
+        lines.addAll(entryTable(
                 StorageUsage.sum(members.values()).abbreviated(ENTRIES_MAX).entries(), width));
         return lines;
     }
@@ -66,11 +66,11 @@ final class StorageText {
         return disk.freeBytes() < disk.reserveBytes();
     }
 
-    private static OptionalLong freeBytes(StorageUsage usage) {
+    private static OptionalLong leastFreeBytes(StorageUsage usage) {
         return usage.disks().stream().mapToLong(StorageUsage.Disk::freeBytes).min();
     }
 
-    private static List<String> entries(List<StorageUsage.Entry> entries, int width) {
+    private static List<String> entryTable(List<StorageUsage.Entry> entries, int width) {
         Table table = new Table()
                 .text("kind", 0)
                 .name("name")

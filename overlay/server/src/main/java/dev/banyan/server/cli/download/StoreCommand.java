@@ -61,8 +61,8 @@ public final class StoreCommand {
         this.console = console;
     }
 
-    private ContentCache store() {
-        return node.store()
+    private ContentCache openCache() {
+        return node.contentCache()
                 .orElseThrow(() -> new CommandFailedException(
                         "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
     }
@@ -147,7 +147,7 @@ public final class StoreCommand {
             @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
         PruneRequest request = new PruneRequest(Optional.ofNullable(kinds), dryRun);
         try {
-            request.selected();
+            request.selectedKinds();
         } catch (BadRequestException e) {
             throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         }
@@ -168,7 +168,7 @@ public final class StoreCommand {
             footer = {"banyan store list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
         Instant now = Instant.now();
-        List<Item> items = items(store());
+        List<Item> items = listItems(openCache());
         if (json) {
             console.printJson(items.stream()
                     .map(item ->
@@ -190,7 +190,8 @@ public final class StoreCommand {
                 item.key().equals(item.name()) ? "" : item.key())));
         if (items.isEmpty()) {
             console.print("the cache is empty");
-            console.note("banyan: 'banyan store usage" + node.typed() + "' shows versions, images and other content");
+            console.note(
+                    "banyan: 'banyan store usage" + node.asArguments() + "' shows versions, images and other content");
         } else {
             console.print(table);
         }
@@ -208,15 +209,15 @@ public final class StoreCommand {
             },
             footer = {"banyan store verify"})
     void verify() {
-        ContentCache store = store();
+        ContentCache store = openCache();
         int valid = 0;
         int corrupt = 0;
-        List<Item> items = items(store);
+        List<Item> items = listItems(store);
         for (Item item : items) {
-            ContentCache.Check check = check(store, item);
-            if (check == ContentCache.Check.RIGHT) {
+            ContentCache.Integrity check = check(store, item);
+            if (check == ContentCache.Integrity.RIGHT) {
                 valid++;
-            } else if (check == ContentCache.Check.WRONG) {
+            } else if (check == ContentCache.Integrity.WRONG) {
                 corrupt++;
                 remove(store, item);
                 console.print("removed corrupt entry " + item.key());
@@ -229,9 +230,9 @@ public final class StoreCommand {
         }
     }
 
-    private static ContentCache.Check check(ContentCache store, Item item) {
+    private static ContentCache.Integrity check(ContentCache store, Item item) {
         try {
-            return store.check(item);
+            return store.checkIntegrity(item);
         } catch (IOException e) {
             throw new CommandFailedException("cannot read " + item.path() + ": " + e, e);
         }
@@ -253,8 +254,8 @@ public final class StoreCommand {
                             arity = "1..*",
                             description = "A name or digest from 'banyan store list', or a URL.")
                     List<String> entries) {
-        ContentCache store = store();
-        List<Item> items = items(store);
+        ContentCache store = openCache();
+        List<Item> items = listItems(store);
         SharingRules rules = node.originSettings().http().sharing();
         for (String typed : entries) {
             Optional<HttpUrl> url = urlOf(typed);
@@ -266,14 +267,14 @@ public final class StoreCommand {
                     .toList();
             if (matching.isEmpty()) {
                 throw new CommandFailedException("no cache entry matches '" + text + "'; 'banyan store list"
-                        + node.typed() + "' lists the entries");
+                        + node.asArguments() + "' lists the entries");
             }
             Optional<String> pin = matching.stream()
-                    .flatMap(item -> store.pins().holderOf(item.path()).stream())
+                    .flatMap(item -> store.pins().nameOfPinContaining(item.path()).stream())
                     .findFirst();
             if (pin.isPresent()) {
                 throw new CommandFailedException("'" + text + "' is pinned; first run 'banyan pin remove "
-                        + ShellWord.of(pin.get()) + node.typed() + "'");
+                        + ShellWord.of(pin.get()) + node.asArguments() + "'");
             }
             for (Item item : matching) {
                 remove(store, item);
@@ -291,7 +292,7 @@ public final class StoreCommand {
     }
 
     /** Returns the entries with their keys in the current format, because the keys of earlier releases can hold secrets. */
-    private List<Item> items(ContentCache store) {
+    private List<Item> listItems(ContentCache store) {
         SharingRules rules = node.originSettings().http().sharing();
         return store.items().stream()
                 .map(item -> new Item(

@@ -35,18 +35,18 @@ public record CommandGroup(String heading, Map<String, Class<?>> commands, Map<S
     }
 
     /** Returns a copy with one more command at the end, which the overview presents as given. */
-    public CommandGroup with(String name, Class<?> command, Prominence shown) {
+    public CommandGroup with(String name, Class<?> command, Prominence level) {
         Map<String, Class<?>> extended = new LinkedHashMap<>(commands);
         extended.put(name, command);
         Map<String, Prominence> ranked = new LinkedHashMap<>(prominence);
-        ranked.put(name, shown);
+        ranked.put(name, level);
         return new CommandGroup(heading, extended, ranked);
     }
 
     /** Returns the names of the commands that have this prominence, in order. */
-    public List<String> names(Prominence shown) {
+    public List<String> names(Prominence level) {
         return commands.keySet().stream()
-                .filter(name -> prominence.get(name) == shown)
+                .filter(name -> prominence.get(name) == level)
                 .toList();
     }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * </ul>
  */
 public final class CommandHelp {
-    private static final List<String> LEADING_VERBS = List.of("list", "status", "limit");
+    private static final List<String> LISTED_FIRST = List.of("list", "status", "limit");
 
     private final CommandSpec spec;
 
@@ -52,8 +52,8 @@ public final class CommandHelp {
         List<String> words = new ArrayList<>(List.of(name(), "[OPTIONS]"));
         spec.options().stream()
                 .filter(OptionSpec::required)
-                .forEach(option -> words.add(option.longestName() + value(option)));
-        visibleParameters().forEach(parameter -> words.add(usage(parameter)));
+                .forEach(option -> words.add(option.longestName() + valueSuffix(option)));
+        visibleParameters().forEach(parameter -> words.add(synopsisOf(parameter)));
         if (!spec.subcommands().isEmpty()) {
             words.add(runsWithoutSubcommand() ? "[COMMAND]" : "COMMAND");
         }
@@ -69,7 +69,7 @@ public final class CommandHelp {
                 && (spec.userObject() instanceof Runnable || spec.userObject() instanceof Callable);
     }
 
-    private static String usage(PositionalParamSpec parameter) {
+    private static String synopsisOf(PositionalParamSpec parameter) {
         String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
         return parameter.arity().min() == 0 ? "[" + label + "]" : label;
     }
@@ -113,7 +113,7 @@ public final class CommandHelp {
         return spec.options().stream()
                 .filter(option -> !option.hidden() && filter.test(option))
                 .sorted(Comparator.comparing(OptionSpec::inherited))
-                .map(option -> entry(String.join(", ", option.names()) + value(option), option))
+                .map(option -> entry(String.join(", ", option.names()) + valueSuffix(option), option))
                 .toList();
     }
 
@@ -121,7 +121,7 @@ public final class CommandHelp {
         return spec.root().findOption(option.longestName()) != null;
     }
 
-    private static String value(OptionSpec option) {
+    private static String valueSuffix(OptionSpec option) {
         return option.arity().max() == 0 ? "" : " " + option.paramLabel();
     }
 
@@ -134,13 +134,13 @@ public final class CommandHelp {
         return spec.subcommands().values().stream()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .map(command -> new CommandHelp(command.getCommandSpec()))
-                .sorted(Comparator.comparingInt(CommandHelp::rank))
+                .sorted(Comparator.comparingInt(CommandHelp::sortRank))
                 .toList();
     }
 
-    private int rank() {
-        int index = spec.root().equals(spec.parent()) ? -1 : LEADING_VERBS.indexOf(spec.name());
-        return index < 0 ? LEADING_VERBS.size() : index;
+    private int sortRank() {
+        int index = spec.root().equals(spec.parent()) ? -1 : LISTED_FIRST.indexOf(spec.name());
+        return index < 0 ? LISTED_FIRST.size() : index;
     }
 
     /** Returns all commands below this one, each followed by its own subcommands. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 
 /** Renders {@code --help} for a terminal. Unlike picocli's layout, it groups commands and never breaks a line inside a setting's name. */
 public final class HelpText implements IHelpSectionRenderer {
-    private static final String SECTION = "banyan";
+    private static final String SECTION_KEY = "banyan";
     private static final String INDENT = "  ";
 
     /** Longer lines are hard to read, however wide the terminal is. */
@@ -34,13 +34,14 @@ public final class HelpText implements IHelpSectionRenderer {
 
     /** Replaces the help of {@code root} and its subcommands, which must be those of {@code groups}. */
     public static void install(CommandLine root, Console console, List<CommandGroup> groups) {
-        root.setHelpSectionKeys(List.of(SECTION)).setHelpSectionMap(Map.of(SECTION, new HelpText(console, groups)));
+        root.setHelpSectionKeys(List.of(SECTION_KEY))
+                .setHelpSectionMap(Map.of(SECTION_KEY, new HelpText(console, groups)));
     }
 
     @Override
     public String render(Help help) {
         CommandHelp command = new CommandHelp(help.commandSpec());
-        List<String> lines = help.commandSpec().parent() == null ? overview(command) : details(command);
+        List<String> lines = help.commandSpec().parent() == null ? overview(command) : commandPage(command);
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
@@ -52,7 +53,7 @@ public final class HelpText implements IHelpSectionRenderer {
                 .collect(Collectors.joining(" "));
         lines.addAll(usage(root.synopsis().replace("[OPTIONS]", options)));
         lines.addAll(Wrapping.paragraph(root.summary(), width));
-        int termWidth = termWidth(index(root.subcommands()));
+        int termWidth = termWidth(indexEntries(root.subcommands()));
         for (CommandGroup group : groups) {
             List<String> summarized = group.names(Prominence.SUMMARY);
             String named = String.join(", ", group.names(Prominence.NAME));
@@ -61,7 +62,8 @@ public final class HelpText implements IHelpSectionRenderer {
                 continue;
             }
             lines.add(heading(group.heading()));
-            lines.addAll(table(index(summarized.stream().map(root::subcommand).toList()), termWidth));
+            lines.addAll(
+                    table(indexEntries(summarized.stream().map(root::subcommand).toList()), termWidth));
             if (!named.isEmpty()) {
                 Wrapping.paragraph("More: " + named, width - INDENT.length()).forEach(line -> lines.add(INDENT + line));
             }
@@ -74,22 +76,22 @@ public final class HelpText implements IHelpSectionRenderer {
 
     /** Returns the renderer that {@link #install} has set on {@code root}. */
     static HelpText of(CommandLine root) {
-        return (HelpText) Objects.requireNonNull(root.getHelpSectionMap().get(SECTION));
+        return (HelpText) Objects.requireNonNull(root.getHelpSectionMap().get(SECTION_KEY));
     }
 
     /** Returns the summary of every command, including those that the overview omits. */
     List<String> allCommands(CommandHelp root) {
         List<String> lines = new ArrayList<>(usage(root.synopsis()));
-        int termWidth = termWidth(index(root.subcommands()));
+        int termWidth = termWidth(indexEntries(root.subcommands()));
         for (CommandGroup group : groups) {
             List<CommandHelp> commands =
                     group.commands().keySet().stream().map(root::subcommand).toList();
-            lines.addAll(section(group.heading(), table(index(commands), termWidth)));
+            lines.addAll(section(group.heading(), table(indexEntries(commands), termWidth)));
         }
         return lines;
     }
 
-    private List<String> details(CommandHelp command) {
+    private List<String> commandPage(CommandHelp command) {
         List<String> lines = new ArrayList<>(usage(command.synopsis()));
         lines.addAll(Wrapping.paragraph(command.summary(), width));
         for (Block block : command.details()) {
@@ -97,7 +99,7 @@ public final class HelpText implements IHelpSectionRenderer {
             lines.addAll(
                     block.isPreformatted() ? block.text().lines().toList() : Wrapping.paragraph(block.text(), width));
         }
-        lines.addAll(section("Commands", table(index(command.subcommands()))));
+        lines.addAll(section("Commands", table(indexEntries(command.subcommands()))));
         lines.addAll(section("Arguments", table(command.arguments())));
         lines.addAll(section("Options", table(command.options())));
         lines.addAll(section("Global options", table(command.globalOptions())));
@@ -121,7 +123,7 @@ public final class HelpText implements IHelpSectionRenderer {
                 width);
     }
 
-    private static List<Entry> index(List<CommandHelp> commands) {
+    private static List<Entry> indexEntries(List<CommandHelp> commands) {
         return commands.stream().map(CommandHelp::indexEntry).toList();
     }
 

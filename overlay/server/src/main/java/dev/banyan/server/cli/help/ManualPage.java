@@ -20,63 +20,64 @@ public final class ManualPage {
     }
 
     private void write(CommandHelp root, String version) {
-        line(".TH BANYAN 1 \"\" \"banyan " + version + "\" \"Banyan\"");
-        line(".SH NAME");
+        writeRaw(".TH BANYAN 1 \"\" \"banyan " + version + "\" \"Banyan\"");
+        writeRaw(".SH NAME");
         // By convention, the line that apropos shows starts in lower case and has no full stop.
         String summary = root.summary();
-        text("banyan - " + summary.substring(0, 1).toLowerCase(Locale.ROOT)
+        writeText("banyan - " + summary.substring(0, 1).toLowerCase(Locale.ROOT)
                 + summary.substring(1).replaceFirst("\\.$", ""));
-        line(".SH SYNOPSIS");
-        text(root.synopsis());
-        line(".SH OPTIONS");
-        text("These options apply to all commands.");
-        root.globalOptions().forEach(this::item);
-        line(".SH COMMANDS");
-        root.descendants().forEach(this::command);
-        line(".SH EXIT STATUS");
-        root.exitCodes().forEach(this::item);
+        writeRaw(".SH SYNOPSIS");
+        writeText(root.synopsis());
+        writeRaw(".SH OPTIONS");
+        writeText("These options apply to all commands.");
+        root.globalOptions().forEach(this::writeItem);
+        writeRaw(".SH COMMANDS");
+        root.descendants().forEach(this::writeCommand);
+        writeRaw(".SH EXIT STATUS");
+        root.exitCodes().forEach(this::writeItem);
     }
 
-    private void command(CommandHelp command) {
-        line(".SS " + escaped(command.name()));
-        text(command.synopsis());
-        paragraph(command.summary());
+    private void writeCommand(CommandHelp command) {
+        writeRaw(".SS " + escaped(command.name()));
+        writeText(command.synopsis());
+        writeParagraph(command.summary());
         for (Block block : command.details()) {
             if (block.isPreformatted()) {
-                preformatted(block.text().lines().toList());
+                writePreformatted(block.text().lines().toList());
             } else {
-                paragraph(block.text());
+                writeParagraph(block.text());
             }
         }
-        command.arguments().forEach(this::item);
-        command.options().forEach(this::item);
-        paragraph("Examples:");
-        preformatted(command.examples().stream().map(example -> "  " + example).toList());
+        command.arguments().forEach(this::writeItem);
+        command.options().forEach(this::writeItem);
+        writeParagraph("Examples:");
+        writePreformatted(
+                command.examples().stream().map(example -> "  " + example).toList());
     }
 
-    private void item(Entry entry) {
-        line(".TP");
-        line("\\fB" + escaped(entry.term()) + "\\fR");
-        text(entry.text());
+    private void writeItem(Entry entry) {
+        writeRaw(".TP");
+        writeRaw("\\fB" + escaped(entry.term()) + "\\fR");
+        writeText(entry.text());
     }
 
-    private void paragraph(String text) {
-        line(".PP");
-        text(text);
+    private void writeParagraph(String text) {
+        writeRaw(".PP");
+        writeText(text);
     }
 
-    private void preformatted(List<String> lines) {
-        line(".PP");
-        line(".nf");
-        lines.forEach(this::text);
-        line(".fi");
+    private void writePreformatted(List<String> lines) {
+        writeRaw(".PP");
+        writeRaw(".nf");
+        lines.forEach(this::writeText);
+        writeRaw(".fi");
     }
 
-    private void text(String text) {
-        line(escaped(text));
+    private void writeText(String text) {
+        writeRaw(escaped(text));
     }
 
-    private void line(String line) {
+    private void writeRaw(String line) {
         page.append(line).append('\n');
     }
 

@@ -85,6 +85,6 @@ public final class AdoptCommand implements Runnable {
                 .ifPresentOrElse(
                         AdminClient::reload,
                         () -> console.note("the node is not running; it serves joins and renewals once it starts"));
-        console.note("add machines with 'banyan token create" + node.typed() + "'");
+        console.note("add machines with 'banyan token create" + node.asArguments() + "'");
     }
 }

@@ -53,7 +53,7 @@ public final class BackupCommand implements Runnable {
     }
 
     private void write(IssuerBackup backup) throws IOException {
-        String text = backup.text();
+        String text = backup.toText();
         if (file.toString().equals("-")) {
             console.makeOutPrivate();
             console.print(text.strip());
@@ -63,7 +63,7 @@ public final class BackupCommand implements Runnable {
         } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " is not a regular file; name one, or '-' for stdout");
-        } else if (Files.exists(file) && Files.size(file) > 0 && !isEarlierVersionOf(backup)) {
+        } else if (Files.exists(file) && Files.size(file) > 0 && !fileHasSameIssuer(backup)) {
             throw new IOException(
                     file + " exists, and is not a readable backup of this issuer; name another file, or remove it");
         } else {
@@ -73,7 +73,7 @@ public final class BackupCommand implements Runnable {
     }
 
     /** Whether the file backs up the same issuer. If not, it may be the only copy of the real CA, as after a mistaken {@code init}. */
-    private boolean isEarlierVersionOf(IssuerBackup backup) {
+    private boolean fileHasSameIssuer(IssuerBackup backup) {
         try (InputStream in = Files.newInputStream(file)) {
             return IssuerBackup.read(in).hasSameIssuer(backup);
         } catch (IOException e) {

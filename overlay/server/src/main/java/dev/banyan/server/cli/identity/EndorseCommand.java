@@ -68,18 +68,18 @@ public final class EndorseCommand implements Runnable {
             }
             RecordFiles records = RecordFiles.in(node.stateDirectory());
             List<DurableRecord> stored = records.load();
-            List<DurableRecord> valid = Endorsements.verified(
+            List<DurableRecord> valid = Endorsements.filterVerified(
                     stored,
                     Stream.concat(PemFile.readCertificates(former).stream(), Stream.of(authority.certificate()))
                             .toList());
-            List<DurableRecord> signed = Endorsements.missing(valid, authority);
+            List<DurableRecord> signed = Endorsements.signMissing(valid, authority);
             for (DurableRecord record : signed) {
                 records.write(record);
             }
             client.reload();
             console.print(
                     "signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
-            List<DurableRecord> left = Endorsements.missing(records.load(), authority);
+            List<DurableRecord> left = Endorsements.signMissing(records.load(), authority);
             if (!left.isEmpty()) {
                 throw new CommandFailedException(
                         "some records are not valid under " + former + ", and were not carried over: "

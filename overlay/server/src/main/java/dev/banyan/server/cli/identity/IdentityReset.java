@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** {@code banyan node reset}: deletes what a cloned machine must not share with its original. Contacts no node, and can be repeated after a crash. Blocking. */
 public final class IdentityReset {
     /** The entries to delete from the state directory, besides the identity. The cache, deployed versions and replay protection stay. */
-    private static final List<String> NODE_STATE = List.of(
+    private static final List<String> STATE_TO_DELETE = List.of(
             AdminFiles.TOKEN,
             AdminFiles.ADDRESS,
             "incarnation",
@@ -41,7 +41,7 @@ public final class IdentityReset {
             "hooks",
             "received");
 
-    private static final List<String> NODE_SETTINGS = List.of(
+    private static final List<String> SETTINGS_TO_CLEAR = List.of(
             "name",
             "link.host",
             "link.advertised-host",
@@ -51,18 +51,18 @@ public final class IdentityReset {
             "security.key",
             "security.trusted");
 
-    private final Path file;
+    private final Path configFile;
     private final Section banyan;
     private final Path state;
     private final IdentityDirectory identity;
 
-    /** @param file the node's configuration */
-    public IdentityReset(Path file) {
-        this.file = file.toAbsolutePath().normalize();
-        this.banyan = Section.at(NodeConfig.raw(file), "banyan");
+    /** @param configFile the node's configuration */
+    public IdentityReset(Path configFile) {
+        this.configFile = configFile.toAbsolutePath().normalize();
+        this.banyan = Section.at(NodeConfig.readWithoutJoinState(configFile), "banyan");
         this.state = banyan.optionalPath("state-directory")
                 .orElseThrow(() -> new CommandFailedException(
-                        file + " sets no banyan.state-directory, so the node has no identity to reset"))
+                        configFile + " sets no banyan.state-directory, so the node has no identity to reset"))
                 .toAbsolutePath()
                 .normalize();
         this.identity = IdentityDirectory.in(state);
@@ -74,10 +74,10 @@ public final class IdentityReset {
         try {
             requireResettable(certificate);
             try (StateDirectory ignored = lock()) {
-                for (String name : NODE_STATE) {
+                for (String name : STATE_TO_DELETE) {
                     delete(state.resolve(name));
                 }
-                AtomicFile.at(identity.path()).syncName();
+                AtomicFile.at(identity.path()).syncParent();
                 if (certificate.isPresent()) {
                     clearSettings();
                 }
@@ -91,32 +91,33 @@ public final class IdentityReset {
         }
         console.print("reset the identity in " + state + "; received files are kept");
         if (certificate.isEmpty() && !banyan.optionalText("name").isEmpty()) {
-            console.error("warning: " + file + " sets the name " + banyan.optionalText("name")
+            console.error("warning: " + configFile + " sets the name " + banyan.optionalText("name")
                     + "; change it if another machine has that name");
         }
-        boolean isInstalled = NodeOptions.isInstalled(file);
+        boolean isInstalled = NodeOptions.isInstalledFile(configFile);
         console.print("enrol this machine with:");
         console.print(
-                isInstalled || file.endsWith("node.conf")
-                        ? "  echo TOKEN | " + NodeSetup.command() + " join -"
+                isInstalled || configFile.endsWith("node.conf")
+                        ? "  echo TOKEN | " + NodeSetup.launcherCommand() + " join -"
                                 + (isInstalled
                                         ? ""
-                                        : " --directory " + ShellWord.of(Objects.requireNonNull(file.getParent())))
-                        : "  " + JoinToken.VARIABLE + "=TOKEN " + NodeSetup.command() + " node --config "
-                                + ShellWord.of(file));
+                                        : " --directory "
+                                                + ShellWord.of(Objects.requireNonNull(configFile.getParent())))
+                        : "  " + JoinToken.ENVIRONMENT_VARIABLE + "=TOKEN " + NodeSetup.launcherCommand()
+                                + " node --config " + ShellWord.of(configFile));
     }
 
     private void requireResettable(Optional<Path> certificate) throws IOException {
         if (!certificate.map(identity.files().certificate()::equals).orElseGet(() -> Files.exists(identity.path()))) {
             throw new IOException(
                     "it has no identity from a join token that this user can read; on a clone without one, change banyan.name and any certificate in "
-                            + file);
+                            + configFile);
         }
-        Path beside = file.resolveSibling("state");
-        if (IdentityDirectory.in(beside).exists() && !Files.isSameFile(beside, state)) {
-            throw new IOException(
-                    file + " appears to be a copy that still names the original's state directory; change its paths to "
-                            + beside);
+        Path beside = configFile.resolveSibling("state");
+        if (IdentityDirectory.in(beside).hasCertificate() && !Files.isSameFile(beside, state)) {
+            throw new IOException(configFile
+                    + " appears to be a copy that still names the original's state directory; change its paths to "
+                    + beside);
         }
         IssuerDirectory issuer = IssuerDirectory.in(state);
         if (issuer.ca().exists()) {
@@ -124,14 +125,14 @@ public final class IdentityReset {
                     + issuer.path() + " here, and repeat the command");
         }
         RootAccess.refuseForeignLinks(identity.path());
-        if (certificate.isPresent() && !Files.isWritable(file)) {
-            throw new AccessDeniedException(file.toString());
+        if (certificate.isPresent() && !Files.isWritable(configFile)) {
+            throw new AccessDeniedException(configFile.toString());
         }
     }
 
     private StateDirectory lock() throws IOException {
         try {
-            return StateDirectory.borrow(state);
+            return StateDirectory.lockForCommand(state);
         } catch (OverlayException e) {
             throw new IOException(e.getCause() == null ? "it is running; stop it first" : e.getMessage(), e);
         }
@@ -139,10 +140,10 @@ public final class IdentityReset {
 
     private void clearSettings() throws IOException {
         NodeSetup.append(
-                file,
+                configFile,
                 "Written by 'banyan node reset'. These values are chosen again when the node joins.",
                 Stream.concat(
-                                NODE_SETTINGS.stream().map(key -> key + " = \"\""),
+                                SETTINGS_TO_CLEAR.stream().map(key -> key + " = \"\""),
                                 Stream.of("edge-seeds = []", "seed-nodes = []"))
                         .toList());
     }
@@ -156,7 +157,7 @@ public final class IdentityReset {
                 delete(entry);
             }
         }
-        AtomicFile.at(identity.files().certificate()).syncName();
+        AtomicFile.at(identity.files().certificate()).syncParent();
     }
 
     /** Deletes a path recursively without following symbolic links, unless the path is or contains the receive directory. */

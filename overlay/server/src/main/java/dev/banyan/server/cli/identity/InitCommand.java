@@ -68,33 +68,33 @@ public final class InitCommand implements Runnable {
                 && (lifetime.compareTo(IssuerSettings.LIFETIME_MIN) < 0
                         || lifetime.compareTo(IssuerSettings.LIFETIME_MAX) > 0)) {
             throw CommandFailedException.usage(
-                    "--certificate-lifetime must be 10s to 3650d, was " + Durations.text(lifetime));
+                    "--certificate-lifetime must be 10s to 3650d, was " + Durations.format(lifetime));
         }
         SetupOptions.requireDeployers(deployers);
         NodeSetup setup = NodeSetup.of(options);
-        setup.checkLabels();
-        ListenSettings link = setup.link();
+        setup.checkLabelsAndHooks();
+        ListenSettings link = setup.linkSettings();
         IssuerDirectory issuer = IssuerDirectory.in(setup.stateDirectory());
         try (Closeable ignored = setup.lock()) {
-            boolean isNew = !setup.identity().exists();
+            boolean isNew = !setup.identity().hasCertificate();
             if (isNew) {
-                create(setup, issuer, link);
+                createIssuerAndIdentity(setup, issuer, link);
             } else {
                 requireSameCluster(setup, issuer);
             }
             setup.writeConfig(
                     link,
                     isNew,
-                    lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + setting(lifetime)));
-            setup.report(console, isNew ? "initialised" : "already initialised", Optional.empty());
-            requireOptionsApplied(NodeSetup.of(options).configured());
+                    lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + toHocon(lifetime)));
+            setup.printSummary(console, isNew ? "initialised" : "already initialised", Optional.empty());
+            requireOptionsApplied(NodeSetup.of(options).existingConfig());
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }
         console.print("add machines with:");
-        console.print("  " + NodeSetup.command() + " token create" + setup.nodeOption());
+        console.print("  " + NodeSetup.launcherCommand() + " token create" + setup.nodeOption());
         console.note("back up the issuer, because the CA's key in " + issuer.path() + " cannot be recreated:");
-        console.note("  " + NodeSetup.command() + " ca backup FILE" + setup.nodeOption());
+        console.note("  " + NodeSetup.launcherCommand() + " ca backup FILE" + setup.nodeOption());
     }
 
     private void requireOptionsApplied(Config banyan) {
@@ -118,20 +118,22 @@ public final class InitCommand implements Runnable {
         }
     }
 
-    private static String setting(Duration duration) {
+    private static String toHocon(Duration duration) {
         return duration.equals(Duration.ofDays(duration.toDays()))
                 ? duration.toDays() + "d"
                 : duration.toSeconds() + "s";
     }
 
-    private void create(NodeSetup setup, IssuerDirectory issuer, ListenSettings link) throws IOException {
+    private void createIssuerAndIdentity(NodeSetup setup, IssuerDirectory issuer, ListenSettings link)
+            throws IOException {
         Instant now = Instant.now();
-        String clusterName = cluster != null ? cluster : setup.configured().getString("cluster");
-        String name = setup.givenName().orElseGet(() -> LocalMachine.name(link.advertisedHost()));
+        String clusterName = cluster != null ? cluster : setup.existingConfig().getString("cluster");
+        String name = setup.givenName().orElseGet(() -> LocalMachine.defaultNodeName(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         Duration validity = lifetime != null
                 ? lifetime
-                : IssuerSettings.from(Section.at(setup.configured(), "issuer")).certificateLifetime();
+                : IssuerSettings.from(Section.at(setup.existingConfig(), "issuer"))
+                        .certificateLifetime();
         if (issuer.exists()) {
             console.error("warning: reusing the CA and the tokens in " + issuer.path()
                     + "; for a new CA, remove that directory and "
@@ -139,8 +141,8 @@ public final class InitCommand implements Runnable {
         }
         issuer.create(clusterName, now);
         List<X509Certificate> chain =
-                issuer.issueOwn(name, setup.identity().keys().getPublic(), declaration, validity, now);
-        ListenSettings control = setup.control(link);
+                issuer.issueToSelf(name, setup.identity().loadOrCreateKeys().getPublic(), declaration, validity, now);
+        ListenSettings control = setup.controlSettings(link);
         List<String> links = List.of(declaration.linkAddress());
         setup.identity()
                 .store(
@@ -149,16 +151,16 @@ public final class InitCommand implements Runnable {
                                 chain,
                                 List.of(issuer.ca().read().certificate()),
                                 clusterName,
-                                List.of(control.advertised(control.port())),
+                                List.of(control.advertisedAddress(control.port())),
                                 links,
                                 now,
                                 deployers.isEmpty() ? List.of(name) : deployers),
-                        issuer.at(links),
+                        issuer.locationAt(links),
                         declaration);
     }
 
     private void requireSameCluster(NodeSetup setup, IssuerDirectory issuer) throws IOException {
-        Config enrolment = setup.identity().enrolment();
+        Config enrolment = setup.identity().enrolmentSettings();
         String existing = enrolment.getString("cluster");
         if (!issuer.exists() || (cluster != null && !cluster.equals(existing))) {
             throw new CommandFailedException("this machine is already " + enrolment.getString("name") + " in cluster "

@@ -82,7 +82,7 @@ public final class JoinCommand implements Runnable {
      *
      * @param overrides the node's {@code KEY=VALUE} settings, which may name its proxy
      */
-    public static void createFromEnvironment(Console console, Path config, List<String> overrides) {
+    public static void joinFromEnvironment(Console console, Path config, List<String> overrides) {
         JoinCommand join = new JoinCommand(console);
         Section link = Section.at(
                 NodeConfig.load(overrides.stream()
@@ -91,7 +91,7 @@ public final class JoinCommand implements Runnable {
                         .config(),
                 "banyan.link");
         Outcome outcome;
-        if (NodeOptions.isInstalled(config)) {
+        if (NodeOptions.isInstalledFile(config)) {
             outcome = join.join(NodeSetup.of(join.options), link);
         } else {
             Path directory = Objects.requireNonNull(config.toAbsolutePath().getParent());
@@ -106,19 +106,19 @@ public final class JoinCommand implements Runnable {
     @Override
     public void run() {
         NodeSetup setup = NodeSetup.of(options);
-        Outcome outcome = join(setup, Section.at(setup.configured(), "link"));
-        setup.report(console, outcome.obtained() ? "joined" : "already joined", Optional.of(outcome.route()));
+        Outcome outcome = join(setup, Section.at(setup.existingConfig(), "link"));
+        setup.printSummary(console, outcome.obtained() ? "joined" : "already joined", Optional.of(outcome.route()));
     }
 
     private Outcome join(NodeSetup setup, Section configuredLink) {
-        JoinToken token = token();
-        setup.checkLabels();
+        JoinToken token = readToken();
+        setup.checkLabelsAndHooks();
         // Rejects an invalid --address before anything is created or contacted.
-        setup.link();
+        setup.linkSettings();
         JoinRoute routes = new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::error);
         IdentityDirectory identity = setup.identity();
         try (Closeable ignored = setup.lock()) {
-            boolean isNew = !identity.exists();
+            boolean isNew = !identity.hasCertificate();
             if (!isNew) {
                 requireSameIssuer(setup, token);
             }
@@ -126,7 +126,7 @@ public final class JoinCommand implements Runnable {
             ProxySettings route = routes.choose(identity, token.issuer(), timeout);
             Duration left = timeout.minusSeconds(
                     Math.min(timeout.toSeconds(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
-            ListenSettings link = setup.link(token.issuer().addresses(), route);
+            ListenSettings link = setup.linkSettings(token.issuer().addresses(), route);
             boolean needsCertificate =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
@@ -135,18 +135,18 @@ public final class JoinCommand implements Runnable {
                 try {
                     enrol(setup, token, link, route, left);
                 } finally {
-                    if (!identity.exists()) {
+                    if (!identity.hasCertificate()) {
                         routes.record(identity, ProxySettings.DIRECT);
                     }
                 }
             } else {
                 needsCertificate =
-                        needsCertificate || !identity.isAccepted(token.issuer(), route, setup.declaration(link));
+                        needsCertificate || !identity.redeclare(token.issuer(), route, setup.declaration(link));
                 if (needsCertificate) {
                     identity.join(
                             token,
                             route,
-                            identity.enrolment().getString("name"),
+                            identity.enrolmentSettings().getString("name"),
                             setup.declaration(link),
                             left,
                             console::error);
@@ -155,7 +155,7 @@ public final class JoinCommand implements Runnable {
             routes.record(identity, route);
             setup.writeConfig(link, isNew, List.of());
             if (route.proxy().isPresent()
-                    && !identity.enrolment().getString("role").equals("edge")) {
+                    && !identity.enrolmentSettings().getString("role").equals("edge")) {
                 console.error(
                         "warning: only links use the proxy; a core node also needs direct connections to the other core nodes");
             }
@@ -178,7 +178,7 @@ public final class JoinCommand implements Runnable {
 
     private void enrol(NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration limit)
             throws IOException {
-        String name = setup.givenName().orElseGet(() -> LocalMachine.name(link.advertisedHost()));
+        String name = setup.givenName().orElseGet(() -> LocalMachine.defaultNodeName(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
             setup.identity().join(token, route, name, declaration, limit, console::error);
@@ -189,20 +189,20 @@ public final class JoinCommand implements Runnable {
                 throw e;
             }
             // Probably a second node on this machine.
-            String other =
-                    LocalMachine.label(name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
+            String other = LocalMachine.sanitizedName(
+                    name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
             console.error("the name " + name + " is taken; using " + other);
             setup.identity().join(token, route, other, declaration, limit, console::error);
         }
     }
 
-    private JoinToken token() {
+    private JoinToken readToken() {
         if (tokenFile != null && !words.isEmpty()) {
             throw CommandFailedException.usage("pass either TOKEN or --token-file");
         }
-        String variable = Objects.requireNonNullElse(System.getenv(JoinToken.VARIABLE), "");
+        String variable = Objects.requireNonNullElse(System.getenv(JoinToken.ENVIRONMENT_VARIABLE), "");
         try {
-            if (tokenFile != null && JoinToken.resembles(tokenFile.toString())) {
+            if (tokenFile != null && JoinToken.looksLikeToken(tokenFile.toString())) {
                 throw new IllegalArgumentException(
                         "--token-file needs the path of a file; pass the token itself without this option");
             } else if (tokenFile != null) {

@@ -24,7 +24,7 @@ final class JoinRoute {
     static final String DIRECT = "direct";
 
     private final Section link;
-    private final Optional<ProxySettings> option;
+    private final Optional<ProxySettings> proxyOption;
     private final Map<String, String> environment;
     private final Consumer<String> notes;
 
@@ -38,12 +38,13 @@ final class JoinRoute {
         this.environment = environment;
         this.notes = notes;
         try {
-            this.option = url.map(text -> ProxySettings.of(text, noProxy()));
+            this.proxyOption = url.map(text -> ProxySettings.of(text, noProxy()));
         } catch (IllegalArgumentException e) {
             throw CommandFailedException.usage("--proxy " + e.getMessage());
         }
         if (ProxySettings.isConfigured(link)
-                && option.filter(asked -> !asked.equals(ProxySettings.from(link)))
+                && proxyOption
+                        .filter(asked -> !asked.equals(ProxySettings.from(link)))
                         .isPresent()) {
             throw CommandFailedException.usage(
                     "--proxy differs from banyan.link.proxy in the node's configuration; omit the option, or remove that setting");
@@ -63,30 +64,30 @@ final class JoinRoute {
         if (ProxySettings.isConfigured(link)) {
             return ProxySettings.from(link);
         }
-        if (identity.exists()) {
+        if (identity.hasCertificate()) {
             // Scripts repeat the command, and a brief outage must not move the node to a proxy.
             ProxySettings recorded = identity.proxy(noProxy());
-            return option.isEmpty() || option.get().proxy().equals(recorded.proxy())
+            return proxyOption.isEmpty() || proxyOption.get().proxy().equals(recorded.proxy())
                     ? recorded
-                    : search(issuer, List.of(replacing(recorded, option.get())), timeout);
+                    : findWorkingRoute(issuer, List.of(replaceProxy(recorded, proxyOption.get())), timeout);
         }
-        if (option.isPresent()) {
-            return option.get();
+        if (proxyOption.isPresent()) {
+            return proxyOption.get();
         }
         List<ProxySettings> routes = new ArrayList<>(List.of(ProxySettings.DIRECT));
         routes.addAll(ProxyVariables.read(environment, noProxy(), addresses(issuer), notes));
-        return routes.size() == 1 ? ProxySettings.DIRECT : search(issuer, routes, timeout);
+        return routes.size() == 1 ? ProxySettings.DIRECT : findWorkingRoute(issuer, routes, timeout);
     }
 
     /** Returns the requested proxy. If it replaces a recorded proxy, the recorded no-proxy list is kept. */
-    private static ProxySettings replacing(ProxySettings recorded, ProxySettings asked) {
+    private static ProxySettings replaceProxy(ProxySettings recorded, ProxySettings asked) {
         return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
     }
 
-    private ProxySettings search(IssuerLocation issuer, List<ProxySettings> routes, Duration timeout)
+    private ProxySettings findWorkingRoute(IssuerLocation issuer, List<ProxySettings> routes, Duration timeout)
             throws IOException {
         return new RouteSearch(issuer, routes)
-                .run(timeout, why -> notes.accept(why + "; retrying for " + Durations.text(timeout)));
+                .run(timeout, why -> notes.accept(why + "; retrying for " + Durations.format(timeout)));
     }
 
     /** Stores the route for the node, unless the configuration sets the proxy. */

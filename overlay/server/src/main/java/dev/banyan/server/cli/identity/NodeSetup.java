@@ -52,27 +52,27 @@ final class NodeSetup {
     private static final int PORT_MAX = 65_535;
 
     /** The control port is this far below the link port, and the admin port this far above it. */
-    private static final int PORT_DISTANCE = 10;
+    private static final int PORT_OFFSET = 10;
 
     private final SetupOptions options;
     private final Path file;
-    private final Path data;
+    private final Path dataDirectory;
     private final Config existing;
 
     /**
      * @param file the configuration file
-     * @param data the directory for the node's state and received files, unless the file names others
+     * @param dataDirectory the directory for the node's state and received files, unless the file names others
      */
-    NodeSetup(SetupOptions options, Path file, Path data) {
+    NodeSetup(SetupOptions options, Path file, Path dataDirectory) {
         this.options = options;
         this.file = file.toAbsolutePath().normalize();
-        this.data = data.toAbsolutePath().normalize();
+        this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
         this.existing = (Files.exists(file)
-                        ? NodeConfig.raw(file)
+                        ? NodeConfig.readWithoutJoinState(file)
                         : OverlaySettings.load().config())
                 .getConfig("banyan");
         SetupOptions.requireNodeName("--name", options.name);
-        if (!existing.getString("security.certificate").isEmpty() && !isConfigured()) {
+        if (!existing.getString("security.certificate").isEmpty() && !configHasIdentity()) {
             throw new CommandFailedException(
                     this.file
                             + " already names a certificate, which is never replaced; choose another directory with --directory, or remove banyan.security from that file");
@@ -84,18 +84,19 @@ final class NodeSetup {
         if (options.directory != null) {
             return new NodeSetup(options, options.directory.resolve("node.conf"), options.directory);
         }
-        return new NodeSetup(options, NodeOptions.installed(), Path.of(System.getProperty("banyan.home", ""), "data"));
+        return new NodeSetup(
+                options, NodeOptions.installedFile(), Path.of(System.getProperty("banyan.home", ""), "data"));
     }
 
     /** The section {@code banyan} as it was before this command. */
-    Config configured() {
+    Config existingConfig() {
         return existing;
     }
 
     Path stateDirectory() {
         String configured = existing.getString("state-directory");
         return configured.isEmpty()
-                ? data.resolve("state")
+                ? dataDirectory.resolve("state")
                 : Path.of(configured).toAbsolutePath();
     }
 
@@ -104,7 +105,7 @@ final class NodeSetup {
     }
 
     /** Whether the configuration file already refers to the node's identity. */
-    boolean isConfigured() {
+    boolean configHasIdentity() {
         return existing.getString("security.certificate")
                 .equals(identity().files().certificate().toString());
     }
@@ -114,7 +115,7 @@ final class NodeSetup {
         Path lock = identity().path().resolve("lock");
         try {
             ServiceFiles.createParents(file);
-            if (!Files.isWritable(Files.exists(file) ? file : file.getParent()) && !isConfigured()) {
+            if (!Files.isWritable(Files.exists(file) ? file : file.getParent()) && !configHasIdentity()) {
                 throw new AccessDeniedException(file.toString());
             }
             SecretFiles.createDirectory(stateDirectory());
@@ -147,21 +148,21 @@ final class NodeSetup {
     }
 
     /** Returns the link address for a node that has no peers to reach. */
-    ListenSettings link() {
-        return link(List.of(), ProxySettings.DIRECT);
+    ListenSettings linkSettings() {
+        return linkSettings(List.of(), ProxySettings.DIRECT);
     }
 
     /** Returns the link address, at which other nodes reach this one.
      *
      * @param peers the addresses that this machine must be able to reach through {@code route}
      */
-    ListenSettings link(List<String> peers, ProxySettings route) {
+    ListenSettings linkSettings(List<String> peers, ProxySettings route) {
         int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
         String text = options.address != null ? options.address : configuredHost();
-        if (options.address == null && (text.isEmpty() || (hasLostAddress() && isDetected()))) {
+        if (options.address == null && (text.isEmpty() || (hasLostAddress() && isAddressDetected()))) {
             text = LocalMachine.addressToward(peers, route);
         } else if (options.address == null && hasLostAddress()) {
-            throw new CommandFailedException(Hosts.absenceAdvice(text).orElse(text));
+            throw new CommandFailedException(Hosts.unassignedAddressAdvice(text).orElse(text));
         }
         try {
             boolean hasPort = text.startsWith("[")
@@ -169,11 +170,11 @@ final class NodeSetup {
                     : text.indexOf(':') >= 0 && text.indexOf(':') == text.lastIndexOf(':');
             String host = Hosts.parse(hasPort ? text.substring(0, text.lastIndexOf(':')) : text);
             port = hasPort ? DataAddress.parse(text).getPort() : port;
-            if (LocalMachine.lacksLoopbackAddress(host)) {
+            if (LocalMachine.isUnavailableLoopback(host)) {
                 throw CommandFailedException.usage("this machine does not have the loopback address " + host
                         + "; use 127.0.0.1 with a port of its own, such as --address 127.0.0.1:7380");
             }
-            if (!Hosts.isWildcard(host) && port > PORT_DISTANCE) {
+            if (!Hosts.isWildcard(host) && port > PORT_OFFSET) {
                 return new ListenSettings(
                         LocalMachine.listenHost(host), port, host, existing.getInt("link.advertised-port"));
             }
@@ -194,19 +195,19 @@ final class NodeSetup {
 
     private boolean hasLostAddress() {
         String host = configuredHost();
-        return isConfigured() && host.equals(existing.getString("link.host")) && Hosts.isAbsent(host);
+        return configHasIdentity() && host.equals(existing.getString("link.host")) && Hosts.isUnassignedAddress(host);
     }
 
     /**
      * Whether the address is detected rather than chosen by the operator. Earlier releases did not record this, so an
      * address that they wrote counts as detected only once the machine has lost it.
      */
-    private boolean isDetected() {
+    private boolean isAddressDetected() {
         return options.address == null
-                && (configuredHost().isEmpty() || wasDetected().orElseGet(this::hasLostAddress));
+                && (configuredHost().isEmpty() || wasAddressDetected().orElseGet(this::hasLostAddress));
     }
 
-    private Optional<Boolean> wasDetected() {
+    private Optional<Boolean> wasAddressDetected() {
         try {
             return identity()
                     .address()
@@ -216,23 +217,21 @@ final class NodeSetup {
         }
     }
 
-    ListenSettings control(ListenSettings link) {
+    ListenSettings controlSettings(ListenSettings link) {
         int configured = existing.getInt("control.port");
         return new ListenSettings(
                 link.host(),
-                configured == 0 || link.port() != existing.getInt("link.port")
-                        ? link.port() - PORT_DISTANCE
-                        : configured,
+                configured == 0 || link.port() != existing.getInt("link.port") ? link.port() - PORT_OFFSET : configured,
                 link.advertisedHost(),
                 existing.getInt("control.advertised-port"));
     }
 
     Declaration declaration(ListenSettings link) {
-        return Declaration.of(link.advertised(link.port()), Section.at(existing, ""));
+        return Declaration.of(link.advertisedAddress(link.port()), Section.at(existing, ""));
     }
 
     /** Validates {@code --label} and {@code --application-hooks}, so that a mistake does not use up a join token. */
-    void checkLabels() {
+    void checkLabelsAndHooks() {
         NodeSettings.of(OverlaySettings.load()
                 .withName("any")
                 .with("banyan.labels", options.labels)
@@ -243,21 +242,21 @@ final class NodeSetup {
 
     /** Refuses options that a repeated command would otherwise ignore. */
     void requireUnchanged() throws IOException {
-        String name = identity().enrolment().getString("name");
+        String name = identity().enrolmentSettings().getString("name");
         if (options.name != null && !options.name.equals(name)) {
             throw new CommandFailedException(
                     "this machine already has the identity " + name + " in "
                             + identity().path()
                             + ", which is never replaced; if the machine is a clone, run 'banyan node reset' first; for a second node, also pass --directory and --address");
         }
-        if (!isConfigured()) {
+        if (!configHasIdentity()) {
             return;
         }
         ListenSettings configured = ListenSettings.from(Section.at(existing, "link"));
-        ListenSettings asked = link();
+        ListenSettings asked = linkSettings();
         boolean sameAddress = options.address == null
                 || hasLostAddress()
-                || asked.advertised(asked.port()).equals(configured.advertised(configured.port()));
+                || asked.advertisedAddress(asked.port()).equals(configured.advertisedAddress(configured.port()));
         if (!sameAddress
                 || !Section.at(existing, "").textsByName("labels").entrySet().containsAll(options.labels.entrySet())) {
             throw new CommandFailedException(
@@ -281,12 +280,12 @@ final class NodeSetup {
      * @param more further lines for the section {@code banyan}
      */
     void writeConfig(ListenSettings link, boolean isNew, List<String> more) throws IOException {
-        Config enrolment = identity().enrolment();
-        boolean isWritten = isConfigured()
+        Config enrolment = identity().enrolmentSettings();
+        boolean isWritten = configHasIdentity()
                 && !isNew
                 && hasValues(enrolment.withOnlyPath("name"))
                 && hasValues(enrolment.withOnlyPath("cluster"));
-        IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isDetected());
+        IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isAddressDetected());
         boolean changesAddress = isWritten && hasLostAddress();
         if (changesAddress) {
             writeNewAddress(link, address.detected());
@@ -305,23 +304,23 @@ final class NodeSetup {
             lines.add(key + " = " + enrolment.getValue(key).render(ConfigRenderOptions.concise()));
         }
         lines.addAll(addressLines(link, isEdge, address.detected()));
-        if (isMainNode(link) && link.port() + PORT_DISTANCE <= PORT_MAX && existing.getInt("admin.port") == 0) {
-            lines.add("admin.port = " + (link.port() + PORT_DISTANCE));
+        if (isMainNode(link) && link.port() + PORT_OFFSET <= PORT_MAX && existing.getInt("admin.port") == 0) {
+            lines.add("admin.port = " + (link.port() + PORT_OFFSET));
         }
         options.labels.forEach((key, value) -> lines.add("labels." + quoted(key) + " = " + quoted(value)));
         lines.add("state-directory = " + quoted(stateDirectory()));
         if (existing.getString("bulk.receive-directory").isEmpty()) {
-            lines.add("bulk.receive-directory = " + quoted(data.resolve("received")));
+            lines.add("bulk.receive-directory = " + quoted(dataDirectory.resolve("received")));
         }
         lines.add("security.certificate = " + quoted(files.certificate()));
         lines.add("security.key = " + quoted(files.key()));
         lines.add("security.trusted = " + quoted(files.trusted()));
         List<String> deployers = identity().deployers(Section.at(existing, ""));
         if (!deployers.isEmpty()) {
-            lines.add(list("deploy.from", deployers));
+            lines.add(listLine("deploy.from", deployers));
         }
         if (!options.applicationHooks.isEmpty()) {
-            lines.add(list("deploy.application-hooks", options.applicationHooks));
+            lines.add(listLine("deploy.application-hooks", options.applicationHooks));
         }
         lines.addAll(more);
         append(lines);
@@ -343,9 +342,9 @@ final class NodeSetup {
             lines.add(
                     "# This address was detected. If the machine no longer has it, the node detects another when it starts.");
         }
-        lines.add(listen("link", link));
+        lines.add(listenLine("link", link));
         if (!isEdge) {
-            lines.add(listen("control", control(link)));
+            lines.add(listenLine("control", controlSettings(link)));
         } else if (existing.getString("control.host").isEmpty()) {
             // A reset has cleared control.host. An edge node does not use the setting, but it must be valid.
             lines.add("control.host = " + quoted("127.0.0.1"));
@@ -359,10 +358,12 @@ final class NodeSetup {
         List<String> lines = addressLines(link, isEdge, isDetected);
         if (!isEdge) {
             ListenSettings before = ListenSettings.from(Section.at(existing, "control"));
-            ListenSettings after = control(link);
+            ListenSettings after = controlSettings(link);
             lines.add(Section.at(existing, "").texts("seed-nodes").stream()
                     .map(seed -> quoted(
-                            seed.equals(before.advertised(before.port())) ? after.advertised(after.port()) : seed))
+                            seed.equals(before.advertisedAddress(before.port()))
+                                    ? after.advertisedAddress(after.port())
+                                    : seed))
                     .collect(Collectors.joining(", ", "seed-nodes = [", "]")));
         }
         append(lines);
@@ -385,9 +386,9 @@ final class NodeSetup {
                 + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
         RootAccess.append(file, text);
         if (isNew) {
-            ServiceFiles.share(file, "rw-r--r--");
+            ServiceFiles.makeUsableByNode(file, "rw-r--r--");
         }
-        AtomicFile.at(file).syncName();
+        AtomicFile.at(file).syncParent();
     }
 
     /** Whether the configuration file already has all these values. */
@@ -398,12 +399,12 @@ final class NodeSetup {
                                 .equals(entry.getValue().unwrapped()));
     }
 
-    private static String listen(String section, ListenSettings listen) {
+    private static String listenLine(String section, ListenSettings listen) {
         return section + " { host = " + quoted(listen.host()) + ", advertised-host = " + quoted(listen.advertisedHost())
                 + ", port = " + listen.port() + " }";
     }
 
-    private static String list(String key, List<String> values) {
+    private static String listLine(String key, List<String> values) {
         return values.stream().map(NodeSetup::quoted).collect(Collectors.joining(", ", key + " = [", "]"));
     }
 
@@ -412,26 +413,26 @@ final class NodeSetup {
     }
 
     /** Prints a summary of the configuration, and the command that starts the node. */
-    void report(Console console, String outcome, Optional<String> route) {
-        Config config = NodeConfig.raw(file);
+    void printSummary(Console console, String outcome, Optional<String> route) {
+        Config config = NodeConfig.readWithoutJoinState(file);
         ListenSettings link = ListenSettings.from(Section.at(config, "banyan.link"));
         console.print(outcome + " cluster " + config.getString("banyan.cluster"));
         console.print("  name:     " + config.getString("banyan.name"));
         console.print("  role:     " + config.getString("banyan.role")
                 + (IssuerDirectory.in(stateDirectory()).exists() ? ", issuer" : ""));
-        console.print("  address:  " + link.advertised(link.port()));
+        console.print("  address:  " + link.advertisedAddress(link.port()));
         route.ifPresent(text -> console.print("  route:    " + text));
         console.print("  config:   " + file);
         console.print("  received: " + config.getString("banyan.bulk.receive-directory"));
-        printStart(console, file);
+        printStartCommand(console, file);
     }
 
-    static void printStart(Console console, Path file) {
+    static void printStartCommand(Console console, Path file) {
         console.print("start the node with:");
         console.print(
                 ServiceUnit.of(file).isPresent()
                         ? "  systemctl enable banyan && systemctl restart banyan"
-                        : "  " + command() + " node --config " + ShellWord.of(file));
+                        : "  " + launcherCommand() + " node --config " + ShellWord.of(file));
     }
 
     /** The {@code --node} option that later commands need, after a space; empty if this is the installation's node. */
@@ -440,21 +441,21 @@ final class NodeSetup {
     }
 
     /** Returns the command with which a shell in the current directory runs this installation. */
-    static String command() {
+    static String launcherCommand() {
         String home = System.getProperty("banyan.home");
         if (home == null) {
             return "banyan";
         }
         Path launcher = Path.of(home, "banyan");
         boolean isOnPath = Programs.searchPath(System.getenv()).stream()
-                .anyMatch(directory -> isSame(directory.resolve("banyan"), launcher)
+                .anyMatch(directory -> areSameFile(directory.resolve("banyan"), launcher)
                         && !directory.toString().isEmpty());
         return isOnPath
                 ? "banyan"
-                : ShellWord.of(isSame(Path.of("banyan"), launcher) ? Path.of(".", "banyan") : launcher);
+                : ShellWord.of(areSameFile(Path.of("banyan"), launcher) ? Path.of(".", "banyan") : launcher);
     }
 
-    private static boolean isSame(Path one, Path other) {
+    private static boolean areSameFile(Path one, Path other) {
         try {
             return Files.isSameFile(one, other);
         } catch (IOException e) {

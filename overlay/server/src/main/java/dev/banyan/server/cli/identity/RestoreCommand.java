@@ -64,7 +64,7 @@ public final class RestoreCommand implements Runnable {
     @Override
     public void run() {
         if (directory != null) {
-            node.select(directory.resolve("node.conf"));
+            node.selectFile(directory.resolve("node.conf"));
         }
         Path config = node.fileToSetUp();
         IssuerBackup backup = read();
@@ -84,12 +84,12 @@ public final class RestoreCommand implements Runnable {
                 console.error("warning: the backup lacks the files that " + config + " includes; restore them too");
             }
             warnOfTokens(backup, IssuerDirectory.in(state));
-            warnOfAddress(config);
+            warnIfAddressAbsent(config);
         } catch (IOException e) {
             throw new CommandFailedException("cannot restore the issuer: " + BackupCommand.describe(e), e);
         }
         console.note("later revocations and deployments return from the other nodes");
-        NodeSetup.printStart(console, config);
+        NodeSetup.printStartCommand(console, config);
     }
 
     private IssuerBackup read() {
@@ -102,12 +102,12 @@ public final class RestoreCommand implements Runnable {
         }
     }
 
-    private void warnOfAddress(Path config) {
-        String host = NodeConfig.raw(config).getString("banyan.link.host");
-        if (Hosts.isAbsent(host)) {
+    private void warnIfAddressAbsent(Path config) {
+        String host = NodeConfig.readWithoutJoinState(config).getString("banyan.link.host");
+        if (Hosts.isUnassignedAddress(host)) {
             console.error("warning: this machine does not have the issuer's address " + host
-                    + "; assign it, or move the issuer with '" + NodeSetup.command() + " init --address HOST"
-                    + (NodeOptions.isInstalled(config)
+                    + "; assign it, or move the issuer with '" + NodeSetup.launcherCommand() + " init --address HOST"
+                    + (NodeOptions.isInstalledFile(config)
                             ? ""
                             : " --directory " + ShellWord.of(Objects.requireNonNull(config.getParent())))
                     + "'");
@@ -128,7 +128,7 @@ public final class RestoreCommand implements Runnable {
         }
         if (!valid.isEmpty()) {
             console.error("warning: these tokens are valid, even if they were deleted or used up after the backup: "
-                    + Format.names(valid) + "; check 'banyan token list" + node.typed()
+                    + Format.names(valid) + "; check 'banyan token list" + node.asArguments()
                     + "' before you start the node");
         }
     }

@@ -125,7 +125,7 @@ public final class RevokeCommand implements Runnable {
         try {
             if (imported != null) {
                 DurableRecord record = applyOnIssuer(read(imported));
-                submit(node.client(), record);
+                submitAndAwait(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exported != null && caDirectory != null) {
                 if (Files.isRegularFile(exported) && Files.size(exported) > 0) {
@@ -169,7 +169,7 @@ public final class RevokeCommand implements Runnable {
             return record;
         }
         Optional<EnrolledNode> holder =
-                intactNode(issuer, revocation.name()).filter(enrolled -> enrolled.isCoveredBy(revocation));
+                enrolmentIfIntact(issuer, revocation.name()).filter(enrolled -> enrolled.isCoveredBy(revocation));
         if (keepToken && holder.isPresent()) {
             issuer.keepTokenOf(holder.get());
         }
@@ -179,12 +179,13 @@ public final class RevokeCommand implements Runnable {
         // The running issuer may have deleted the token already.
         if (!keepToken && hadToken && (issuer.deleteTokenOf(holder.get()) || !issuer.hasTokenOf(holder.get()))) {
             console.note("deleted token " + holder.get().token() + ", with which " + revocation.name()
-                    + " had joined; new machines need another from 'banyan token create" + node.typed() + "'");
+                    + " had joined; new machines need another from 'banyan token create" + node.asArguments() + "'");
         }
         Optional<Revocation> extended =
-                intactNode(issuer, revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
+                enrolmentIfIntact(issuer, revocation.name()).flatMap(enrolled -> enrolled.extendRevocation(revocation));
         return extended.isPresent()
-                ? RecordSignatures.of(extended.get(), issuer.ca().read().signer())
+                ? RecordSignatures.signRevocation(
+                        extended.get(), issuer.ca().read().signer())
                 : record;
     }
 
@@ -192,7 +193,7 @@ public final class RevokeCommand implements Runnable {
      * Returns the node's enrolment, or empty if it is damaged, which must not block a revocation. {@link #sign} and
      * {@link #requireCovered} report the damage.
      */
-    private static Optional<EnrolledNode> intactNode(IssuerDirectory issuer, String target) {
+    private static Optional<EnrolledNode> enrolmentIfIntact(IssuerDirectory issuer, String target) {
         try {
             return issuer.node(target);
         } catch (IOException e) {
@@ -243,18 +244,22 @@ public final class RevokeCommand implements Runnable {
         }
         boolean isMember =
                 client.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(target));
-        List<String> kept = RecordSignatures.keptOf(
+        List<String> keptRecords = RecordSignatures.digestsKeptOnRevocation(
                 target, RecordFiles.in(node.stateDirectory()).load());
-        DurableRecord record =
-                sign(target, caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory), issuer, isMember, kept);
-        submit(client, applyOnIssuer(record));
+        DurableRecord record = sign(
+                target,
+                caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory),
+                issuer,
+                isMember,
+                keptRecords);
+        submitAndAwait(client, applyOnIssuer(record));
     }
 
     private DurableRecord sign(
-            String target, CaDirectory ca, IssuerDirectory issuer, boolean isMember, List<String> kept)
+            String target, CaDirectory ca, IssuerDirectory issuer, boolean isMember, List<String> keptRecords)
             throws IOException {
         ca.read();
-        List<X509Certificate> issued = ca.issued().stream()
+        List<X509Certificate> issued = ca.issuedCertificates().stream()
                 .filter(certificate -> CertificateNames.of(certificate).contains(target))
                 .toList();
         Optional<EnrolledNode> enrolled = Optional.empty();
@@ -280,14 +285,14 @@ public final class RevokeCommand implements Runnable {
                 .distinct()
                 .toList();
         try {
-            return ca.revoke(new Revocation(target, now, Instant.ofEpochMilli(cutoffMillis), keys, kept, false));
+            return ca.revoke(new Revocation(target, now, Instant.ofEpochMilli(cutoffMillis), keys, keptRecords, false));
         } catch (IOException e) {
             String advice = "; check the CA's disk, and repeat the command";
             throw new IOException("no revocation of " + target + " was issued: " + e.getMessage() + advice, e);
         }
     }
 
-    private void submit(AdminClient client, DurableRecord record) {
+    private void submitAndAwait(AdminClient client, DurableRecord record) {
         long startNanos = System.nanoTime();
         String text = RecordCodec.toText(record);
         RecordFiles own = RecordFiles.in(node.stateDirectory());
@@ -308,13 +313,13 @@ public final class RevokeCommand implements Runnable {
                             ? "this node and " + Format.count(report.confirmed(), "other", "others")
                             : Format.count(report.confirmed(), "other node", "other nodes")));
             if (!report.unreachable().isEmpty()) {
-                console.print("not confirmed, probably offline: " + shown(report.unreachable())
+                console.print("not confirmed, probably offline: " + formatNames(report.unreachable())
                         + " (they learn of it when they start)");
             }
         }
         if (!others.isEmpty() || !report.attempted()) {
-            throw new CommandFailedException("not confirmed within " + Durations.text(timeout) + " by "
-                    + shown(others.isEmpty() ? report.unreachable() : others)
+            throw new CommandFailedException("not confirmed within " + Durations.format(timeout) + " by "
+                    + formatNames(others.isEmpty() ? report.unreachable() : others)
                     + "; check that they are reachable and can write to their disks, and repeat the command");
         }
         if (!stored) {
@@ -323,7 +328,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    private static String shown(List<String> names) {
+    private static String formatNames(List<String> names) {
         return Format.names(names, NAMES_SHOWN) + (names.size() > NAMES_SHOWN ? " (see --json)" : "");
     }
 }

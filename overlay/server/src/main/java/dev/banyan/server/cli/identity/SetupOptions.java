@@ -60,7 +60,7 @@ public final class SetupOptions {
 
     /** Checks the value of {@code --cluster}, if there is one. */
     public static void requireClusterName(@Nullable String name) {
-        if (name != null && !NodeConfig.isName(name)) {
+        if (name != null && !NodeConfig.isClusterOrGroupName(name)) {
             throw CommandFailedException.usage("--cluster" + NAME_RULE + ", was '" + name + "'");
         }
     }

@@ -157,7 +157,7 @@ public final class TokenCommand {
                 "banyan token create --name build-1"
             })
     void create(@Mixin CreateOptions options) {
-        node.explainMissingNode();
+        node.checkMissingConfig();
         TokenEntry.Terms terms = terms(options);
         Duration lifetime = Ttl.parse(options.ttl, "30m or 7d");
         IssuerDirectory issuer = issuer();
@@ -174,9 +174,9 @@ public final class TokenCommand {
                 boolean hasOneName =
                         terms.names().size() == 1 && !terms.names().get(0).contains("*");
                 // echo is a shell builtin, so the token appears in no process list.
-                console.print(
-                        "echo " + token.text() + " | " + NodeSetup.command().replaceFirst(".*/.*", "./banyan")
-                                + " join -" + (hasOneName ? " --name " + options.names.get(0) : ""));
+                console.print("echo " + token.text() + " | "
+                        + NodeSetup.launcherCommand().replaceFirst(".*/.*", "./banyan") + " join -"
+                        + (hasOneName ? " --name " + options.names.get(0) : ""));
                 console.note("token " + line.id() + " enrols "
                         + (terms.uses() == 0
                                 ? "any number of " + line.role() + " nodes"
@@ -227,7 +227,7 @@ public final class TokenCommand {
             return List.of(
                     link.port() + link.advertisedPort() == 0
                             ? node.client().status().dataAddress()
-                            : link.advertised(link.port()));
+                            : link.advertisedAddress(link.port()));
         }
         try {
             if (given.size() <= IssuerLocation.ADDRESSES_MAX) {
@@ -275,7 +275,7 @@ public final class TokenCommand {
         if (json) {
             console.printJson(Map.of("tokens", lines));
         } else if (lines.isEmpty()) {
-            console.note("no tokens; create one with 'banyan token create" + node.typed() + "'");
+            console.note("no tokens; create one with 'banyan token create" + node.asArguments() + "'");
         } else {
             console.print(table);
         }
@@ -292,12 +292,12 @@ public final class TokenCommand {
             @Parameters(paramLabel = "ID", description = "The ID that 'banyan token list' shows, or the token itself.")
                     String given) {
         try {
-            String id = JoinToken.resembles(given)
+            String id = JoinToken.looksLikeToken(given)
                     ? JoinToken.parse(given).id()
                     : given.strip().toLowerCase(Locale.ROOT);
             if (!issuer().deleteToken(id)) {
                 throw new CommandFailedException("there is no token with the ID '" + id + "'; 'banyan token list"
-                        + node.typed() + "' shows the IDs");
+                        + node.asArguments() + "' shows the IDs");
             }
             console.print("deleted token " + id);
         } catch (IOException | IllegalArgumentException e) {

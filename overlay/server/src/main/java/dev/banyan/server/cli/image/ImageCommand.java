@@ -93,7 +93,8 @@ public final class ImageCommand {
             console.printJson(report);
         } else {
             report.images()
-                    .forEach(one -> console.note("banyan: status of " + ImageText.name(one) + ImageText.scope(one)));
+                    .forEach(one ->
+                            console.note("banyan: status of " + ImageText.name(one) + ImageText.selectorClause(one)));
             ImageText.members(report.members()).forEach(console::print);
         }
         Set<String> states = report.members().stream()

@@ -48,14 +48,14 @@ final class ImageSource {
         }
         try {
             return new ImageClient.Archive(
-                    isLayout ? pack(path) : new FileInputStream(path.toFile()),
+                    isLayout ? packAsTar(path) : new FileInputStream(path.toFile()),
                     Files.isRegularFile(path) ? Optional.of(path.toRealPath()) : Optional.empty());
         } catch (IOException | UncheckedIOException e) {
             throw new CommandFailedException("cannot read " + path + ": " + e.getMessage(), e);
         }
     }
 
-    private static InputStream pack(Path layout) throws IOException {
+    private static InputStream packAsTar(Path layout) throws IOException {
         List<Supplier<InputStream>> parts = new ArrayList<>();
         // Follow links, because the blobs in Bazel's layouts are symbolic links.
         try (Stream<Path> blobs = Files.walk(layout.resolve("blobs"), 2, FileVisitOption.FOLLOW_LINKS)) {

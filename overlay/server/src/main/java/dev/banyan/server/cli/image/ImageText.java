@@ -24,7 +24,7 @@ final class ImageText {
     }
 
     /** A clause that names the selector of the push; empty if it targets all members. */
-    static String scope(ImageLine image) {
+    static String selectorClause(ImageLine image) {
         return image.selector().isEmpty()
                 ? ""
                 : " where " + image.selector() + "; other members may serve an earlier push";

@@ -113,8 +113,8 @@ final class PushCommand implements Runnable {
         ImageRequest request = request();
         ImageClient.Archive archive = ImageSource.of(file);
         AdminClient admin = node.localOrRemoteClient(console);
-        admin.waitAtMost(waiting.limit());
-        TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, admin));
+        admin.setWaitLimit(waiting.limit());
+        TargetOptions.selector(where).ifPresent(it -> LabelCheck.checkBeforeStoring(it, console, admin));
         ImageClient client = admin.images();
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
         pushed.notes().forEach(note -> console.note("banyan: " + note));
@@ -128,7 +128,7 @@ final class PushCommand implements Runnable {
         PushProgress progress = new PushProgress();
         PushReport last = detach
                 ? pushed
-                : follow(client, pushed.images().get(0).push(), progress, admin.remaining(waiting.limit()));
+                : awaitPush(client, pushed.images().get(0).push(), progress, admin.remainingWait(waiting.limit()));
         List<String> notes = new ArrayList<>(pushed.notes());
         if (!detach) {
             last.notes().forEach(note -> console.note("banyan: " + note));
@@ -180,7 +180,7 @@ final class PushCommand implements Runnable {
     }
 
     /** Polls the push until it ends or the timeout passes, and returns the last report. */
-    private PushReport follow(ImageClient client, String push, PushProgress progress, Optional<Duration> timeout) {
+    private PushReport awaitPush(ImageClient client, String push, PushProgress progress, Optional<Duration> timeout) {
         long startNanos = System.nanoTime();
         for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(POLL_MILLIS_MAX, pauseMillis * 3 / 2)) {
             PushReport report = client.status(push, false);

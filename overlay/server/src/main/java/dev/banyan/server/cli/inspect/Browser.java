@@ -19,7 +19,7 @@ final class Browser {
     private Browser() {}
 
     /** Returns the command that opens a file in its default application; empty if there is no desktop or the session uses SSH. */
-    static List<String> opener(OperatingSystem system, Map<String, String> environment) {
+    static List<String> openCommand(OperatingSystem system, Map<String, String> environment) {
         if (environment.containsKey("SSH_CONNECTION")) {
             return List.of();
         } else if (system == OperatingSystem.MACOS) {
@@ -35,13 +35,13 @@ final class Browser {
      * Opens a secret URL. Other users can see the arguments of a process, so the browser gets a private file that
      * redirects to the URL.
      *
-     * @param opener the result of {@link #opener}
+     * @param opener the result of {@link #openCommand}
      * @param page the file to create or replace
      * @return whether the opener was started
      */
     static boolean open(List<String> opener, Path page, String address) {
         try {
-            write(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + address + "\">\n");
+            writePrivate(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + address + "\">\n");
             Programs.builder(List.of(opener.get(0), page.toAbsolutePath().toString()))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -52,12 +52,12 @@ final class Browser {
         }
     }
 
-    private static void write(Path page, String text) throws IOException {
+    private static void writePrivate(Path page, String text) throws IOException {
         Files.deleteIfExists(page);
         Set<StandardOpenOption> createNew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (OutputStream out = Channels.newOutputStream(
-                Files.newByteChannel(page, createNew, Permissions.atCreation(page, Permissions.PRIVATE_FILE)))) {
-            Permissions.confirm(page, Permissions.PRIVATE_FILE);
+        try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
+                page, createNew, Permissions.creationAttributes(page, Permissions.PRIVATE_FILE)))) {
+            Permissions.removeInheritedAcl(page, Permissions.PRIVATE_FILE);
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -49,10 +49,10 @@ public final class ConsoleCommand implements Runnable {
         console.print(address);
         List<String> opener = noBrowser || !console.outIsTerminal()
                 ? List.of()
-                : Browser.opener(OperatingSystem.current(), System.getenv());
+                : Browser.openCommand(OperatingSystem.current(), System.getenv());
         if (opener.isEmpty() || !Browser.open(opener, client.stateFile("console.html"), address)) {
             console.note("open this single-use URL in a browser within "
-                    + Durations.text(Duration.ofSeconds(code.validSeconds())));
+                    + Durations.format(Duration.ofSeconds(code.validSeconds())));
         }
     }
 }

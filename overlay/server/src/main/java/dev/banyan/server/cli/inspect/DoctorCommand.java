@@ -6,9 +6,9 @@ import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.LogLevel;
-import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.daemon.doctor.CongestionCheck;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
             "Run it on the node's machine as the node's user or root. The exit code is 1 if a problem is found."
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
-public final class DoctorCommand implements Callable<Integer>, OwnLogging {
+public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
     /** Checks that produce notes even on healthy nodes. They must not suppress the line "no problems found", which scripts look for. */
     private static final Set<String> ROUTINE_CHECKS =
             Set.of(CongestionCheck.NAME, PlatformCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE);

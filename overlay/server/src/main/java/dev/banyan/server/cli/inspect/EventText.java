@@ -39,7 +39,7 @@ final class EventText {
      * root}.
      */
     String line(JournalEntry entry) {
-        return time(entry.at()) + " " + summary(entry) + why(entry) + measurements(entry);
+        return time(entry.at()) + " " + summary(entry) + reasonSuffix(entry) + measurements(entry);
     }
 
     /** Formats an instant as local time, with the date unless it is today. */
@@ -55,7 +55,7 @@ final class EventText {
     /** Describes the event. An unknown kind, from a newer node, is shown by its name. */
     private static String summary(JournalEntry entry) {
         return switch (entry.kind()) {
-            case "PARENT_CHANGED" -> parent(entry.from(), entry.to());
+            case "PARENT_CHANGED" -> parentChange(entry.from(), entry.to());
             case "ORPHANED" -> "lost parent " + nameOf(entry.from());
             case "CHILD_ATTACHED" -> "child " + nameOf(entry.to()) + " attached";
             case "CHILD_DETACHED" -> "child " + nameOf(entry.to()) + " detached";
@@ -83,7 +83,7 @@ final class EventText {
         };
     }
 
-    private static String parent(@Nullable String from, @Nullable String to) {
+    private static String parentChange(@Nullable String from, @Nullable String to) {
         if (from != null && Objects.equals(from, to)) {
             return "parent " + to + " recovered";
         }
@@ -97,7 +97,7 @@ final class EventText {
         return node == null ? "?" : node;
     }
 
-    private static String why(JournalEntry entry) {
+    private static String reasonSuffix(JournalEntry entry) {
         String reason = reason(entry);
         return reason.isEmpty() ? "" : " (" + reason + ")";
     }
@@ -136,14 +136,15 @@ final class EventText {
     private static String measurements(JournalEntry entry) {
         boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
         String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";
-        return figure(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
+        return formatIfPresent(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
                 + (root
                         ? ""
-                        : figure(entry.rttMillis(), (millis, text) -> ", round trip " + text)
-                                + figure(entry.delayToRootMillis(), (millis, text) -> ", " + text + " from the root"));
+                        : formatIfPresent(entry.rttMillis(), (millis, text) -> ", round trip " + text)
+                                + formatIfPresent(
+                                        entry.delayToRootMillis(), (millis, text) -> ", " + text + " from the root"));
     }
 
-    private static String figure(@Nullable Double millis, BiFunction<Double, String, String> shown) {
-        return millis == null ? "" : shown.apply(millis, Format.millis(millis));
+    private static String formatIfPresent(@Nullable Double millis, BiFunction<Double, String, String> phrase) {
+        return millis == null ? "" : phrase.apply(millis, Format.millis(millis));
     }
 }

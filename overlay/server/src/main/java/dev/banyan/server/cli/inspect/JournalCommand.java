@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 public final class JournalCommand implements Runnable {
     private static final int LIMIT_MAX = 1_000;
     /** Continuation lines are aligned after the time. */
-    private static final int INDENT = "12:00:01.123 ".length();
+    private static final int CONTINUATION_INDENT = "12:00:01.123 ".length();
 
     private final Console console;
 
@@ -57,7 +57,7 @@ public final class JournalCommand implements Runnable {
             console.print("no events");
         } else {
             EventText text = new EventText(ZoneId.systemDefault(), LocalDate.now(ZoneId.systemDefault()));
-            entries.forEach(entry -> Wrapping.lines(text.line(entry), console.resultColumns(), INDENT)
+            entries.forEach(entry -> Wrapping.lines(text.line(entry), console.resultColumns(), CONTINUATION_INDENT)
                     .forEach(console::print));
         }
     }

@@ -12,14 +12,14 @@ public final class LimitsText {
     /** Formats the limits, as in {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
     public static String of(LimitsReport limits) {
         List<String> words = new ArrayList<>();
-        add(words, limits.upBitsPerSecond(), "up");
-        add(words, limits.downBitsPerSecond(), "down");
-        add(words, limits.sourceBitsPerSecond(), "as a source");
-        add(words, limits.crossSiteBitsPerSecond(), "between sites");
+        addLimit(words, limits.upBitsPerSecond(), "up");
+        addLimit(words, limits.downBitsPerSecond(), "down");
+        addLimit(words, limits.sourceBitsPerSecond(), "as a source");
+        addLimit(words, limits.crossSiteBitsPerSecond(), "between sites");
         return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 
-    private static void add(List<String> words, long bitsPerSecond, String direction) {
+    private static void addLimit(List<String> words, long bitsPerSecond, String direction) {
         if (bitsPerSecond > 0) {
             words.add(Format.bitRate(bitsPerSecond) + " " + direction);
         }

@@ -14,9 +14,9 @@ final class LinkReasonText {
     private LinkReasonText() {}
 
     /** Formats counts by reason, the highest first, as in {@code 5 closed by the peer, 1 rejected (no free slot)}. */
-    static String of(SortedMap<String, Long> ends) {
+    static String of(SortedMap<String, Long> counts) {
         Map<String, Long> words = new LinkedHashMap<>();
-        ends.forEach((reason, count) -> words.merge(describe(reason), count, Long::sum));
+        counts.forEach((reason, count) -> words.merge(describe(reason), count, Long::sum));
         return words.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
                 .map(end -> end.getValue() + " " + end.getKey())

@@ -10,5 +10,5 @@ import picocli.CommandLine.Command;
             "On a member, 'banyan status' shows its details and 'banyan leave' shuts it down. 'banyan revoke' excludes a member."
         },
         footer = {"banyan member list"},
-        subcommands = MembersCommand.class)
+        subcommands = MemberListCommand.class)
 public final class MemberCommand {}

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Formats a node's status as labelled lines. */
 public final class StatusText {
     private static final String MEMBER = "MEMBER";
-    private static final int SLOW_SHOWN = 5;
+    private static final int SLOW_RECEIVERS_MAX = 5;
     /** The length of the date in an instant such as 2027-01-01T12:00:00Z. */
     private static final int DATE_LENGTH = 10;
 
-    private static final int NAME_WIDTH = "links ended".length() + 2;
+    private static final int LABEL_WIDTH = "links ended".length() + 2;
 
     private final List<List<String>> lines = new ArrayList<>();
     private final int width;
@@ -39,42 +39,42 @@ public final class StatusText {
 
     /** @param width the maximum line length */
     static List<String> of(NodeStatus status, int width, Listing listing) {
-        StatusText text = new StatusText(width - NAME_WIDTH, listing);
-        text.line(
+        StatusText text = new StatusText(width - LABEL_WIDTH, listing);
+        text.addLine(
                 "name",
                 status.name() + ", up " + Format.duration(Duration.ofSeconds((long) status.uptimeSeconds())) + ", pid "
                         + status.pid());
         boolean isEdge = NodeRole.EDGE.text().equals(status.role());
-        text.line("cluster", status.cluster() + ", group " + status.group());
-        text.roles(status);
-        text.site(status.site());
-        text.line(
+        text.addLine("cluster", status.cluster() + ", group " + status.group());
+        text.addRole(status);
+        text.addSite(status.site());
+        text.addLine(
                 "addresses",
                 (isEdge ? "" : "control " + status.controlAddress() + ", ") + "links " + status.dataAddress());
-        text.certificate(status.certificate());
-        text.pauses(status.pauses());
+        text.addCertificate(status.certificate());
+        text.addPauses(status.pauses());
         if (isEdge) {
-            text.edgeMembership(status.membership());
+            text.addEdgeMembership(status.membership());
         } else {
-            text.membership(status.membership());
+            text.addMembership(status.membership());
         }
-        text.place(status.place());
-        text.traffic(status.traffic(), status.site());
-        text.topics(status.topics());
-        text.slow(status.slow());
-        text.line(
+        text.addPosition(status.place());
+        text.addTraffic(status.traffic(), status.site());
+        text.addTopics(status.topics());
+        text.addSlowReceivers(status.slow());
+        text.addLine(
                 "transfers",
                 status.transfersRunning() + " running, " + status.transfersKept() + " retained for late joiners"
-                        + failed(status.transferEnds()));
-        text.fetched(status.fetched());
-        text.disks(status.resources());
+                        + failedSuffix(status.transferEnds()));
+        text.addDownloads(status.fetched());
+        text.addFullDisks(status.resources());
         return Columns.lines(Columns.left(2), text.lines);
     }
 
-    private void disks(NodeStatus.Resources resources) {
+    private void addFullDisks(NodeStatus.Resources resources) {
         for (NodeStatus.Disk disk : resources.disks()) {
             if (disk.freeBytes() < disk.reserveBytes()) {
-                line(
+                addLine(
                         "disk",
                         "FULL: " + disk.directory() + " has " + Format.bytes(disk.freeBytes())
                                 + " free; see 'banyan store usage'");
@@ -82,9 +82,9 @@ public final class StatusText {
         }
     }
 
-    private void fetched(NodeStatus.Fetched fetched) {
+    private void addDownloads(NodeStatus.Fetched fetched) {
         if (fetched.fromStore() + fetched.fromGroup() + fetched.fromOrigin() > 0) {
-            line(
+            addLine(
                     "downloads",
                     "served " + Format.bytes(fetched.fromStore()) + " from the cache, "
                             + Format.bytes(fetched.fromGroup()) + " from the group and "
@@ -92,14 +92,14 @@ public final class StatusText {
         }
     }
 
-    private static String failed(NodeStatus.TransferEnds ends) {
+    private static String failedSuffix(NodeStatus.TransferEnds ends) {
         long failed = Stream.of(ends.sent(), ends.received())
                 .mapToLong(counts -> counts.getOrDefault("FAILED", 0L))
                 .sum();
         return failed == 0 ? "" : ", " + failed + " failed since startup";
     }
 
-    private void line(String name, String value) {
+    private void addLine(String name, String value) {
         String heading = name;
         for (String part : Wrapping.lines(value, width, 2)) {
             lines.add(List.of(heading, part));
@@ -107,20 +107,20 @@ public final class StatusText {
         }
     }
 
-    private void certificate(NodeStatus.@Nullable Certificate certificate) {
+    private void addCertificate(NodeStatus.@Nullable Certificate certificate) {
         if (certificate == null) {
             return;
         }
-        line("certificate", validity(certificate));
+        addLine("certificate", validity(certificate));
         if (certificate.problem() != null) {
-            line("", "the files changed and CANNOT BE LOADED: " + certificate.problem());
+            addLine("", "the files changed and CANNOT BE LOADED: " + certificate.problem());
         }
         if (certificate.revoked() != null) {
-            line("", "REVOKED: " + certificate.revoked());
+            addLine("", "REVOKED: " + certificate.revoked());
         }
         NodeStatus.Renewal renewal = certificate.renewal();
         if (renewal != null) {
-            line(
+            addLine(
                     "",
                     renewal.problem() == null
                             ? "renews itself at " + renewal.due() + " through " + String.join(", ", renewal.issuer())
@@ -139,9 +139,9 @@ public final class StatusText {
                         + (certificate.renew() ? " (" + certificate.subject() + "): renew it" : "");
     }
 
-    private void pauses(NodeStatus.Pauses pauses) {
+    private void addPauses(NodeStatus.Pauses pauses) {
         if (pauses.count() > 0) {
-            line(
+            addLine(
                     "pauses",
                     "the process paused " + Format.count(pauses.count(), "time", "times") + ", "
                             + Format.seconds(pauses.seconds()) + " in total");
@@ -149,25 +149,25 @@ public final class StatusText {
     }
 
     /** Adds the role line. A group without edge nodes needs none, because the membership line then lists all members. */
-    private void roles(NodeStatus status) {
+    private void addRole(NodeStatus status) {
         Map<String, Integer> members = status.groupMembers();
         int edges = members.getOrDefault(NodeRole.EDGE.text(), 0);
         if (edges > 0) {
             int cores = members.getOrDefault(NodeRole.CORE.text(), 0);
-            line(
+            addLine(
                     "role",
                     status.role() + "; the group has " + Format.count(cores, "core node", "core nodes") + " and "
                             + Format.count(edges, "edge node", "edge nodes"));
         }
     }
 
-    private void edgeMembership(NodeStatus.Membership membership) {
-        line("membership", membership.state() + (membership.detail().isEmpty() ? "" : ": " + membership.detail()));
-        line("", "edge seeds: " + String.join(", ", membership.seeds()));
+    private void addEdgeMembership(NodeStatus.Membership membership) {
+        addLine("membership", membership.state() + (membership.detail().isEmpty() ? "" : ": " + membership.detail()));
+        addLine("", "edge seeds: " + String.join(", ", membership.seeds()));
     }
 
-    private void membership(NodeStatus.Membership membership) {
-        line(
+    private void addMembership(NodeStatus.Membership membership) {
+        addLine(
                 "membership",
                 membership.state()
                         + (membership.detail().isEmpty() ? "" : ": " + membership.detail())
@@ -175,32 +175,32 @@ public final class StatusText {
                                 ? ""
                                 : "; " + Format.count(membership.members().size(), "member", "members")));
         if (!membership.state().equals(MEMBER)) {
-            line("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
+            addLine("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
         }
         Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
         List<NodeStatus.Member> ordered = new ArrayList<>(membership.members());
         if (listing.shortens(ordered.size())) {
             ordered.sort(Comparator.comparing(m -> m.reachable() && m.status().equals("Up")));
         }
-        listing.shown(ordered)
+        listing.shownRows(ordered)
                 .forEach(m -> members.row(
                         List.of(m.name(), m.address(), m.status(), m.reachable() ? "reachable" : "UNREACHABLE")));
         members.lines(width).forEach(member -> lines.add(List.of("", member)));
-        listing.rest(ordered.size(), "see --json").forEach(rest -> line("", rest));
+        listing.moreLine(ordered.size(), "see --json").forEach(rest -> addLine("", rest));
     }
 
-    private void place(NodeStatus.Place place) {
+    private void addPosition(NodeStatus.Place place) {
         String children = place.children().size() + " of " + place.fanOut() + " children"
                 + (place.children().isEmpty() ? "" : ": " + listing.names(place.children()));
-        line("position", where(place));
-        line("", children + "; " + Format.count(place.subtreeMembers(), "descendant", "descendants"));
+        addLine("position", describePosition(place));
+        addLine("", children + "; " + Format.count(place.subtreeMembers(), "descendant", "descendants"));
         Double error = place.coordinateErrorP50();
         if (error != null) {
-            line("", "coordinates predict round trips to within " + Format.percent(error) + " (median)");
+            addLine("", "coordinates predict round trips to within " + Format.percent(error) + " (median)");
         }
     }
 
-    private static String where(NodeStatus.Place place) {
+    private static String describePosition(NodeStatus.Place place) {
         String root = place.root();
         String attached = place.attached() ? "" : "; NOT ATTACHED: no recent root heartbeat";
         if (root == null) {
@@ -213,8 +213,8 @@ public final class StatusText {
                 + Format.millis(place.delayToRootMillis()) + " from the root " + root + attached;
     }
 
-    private void topics(TopicStats topics) {
-        line(
+    private void addTopics(TopicStats topics) {
+        addLine(
                 "topics",
                 Format.count(topics.publishers(), "publisher", "publishers") + " and "
                         + Format.count(topics.subscriptions(), "subscription", "subscriptions") + " here; "
@@ -223,7 +223,7 @@ public final class StatusText {
                         + Format.bytes(topics.memoryBytes()) + " of " + Format.bytes(topics.memoryLimitBytes())
                         + " memory used");
         if (topics.demotions() + topics.refused() + topics.protocolErrors() > 0) {
-            line(
+            addLine(
                     "",
                     Format.count(topics.demotions(), "slow receiver", "slow receivers") + " demoted, "
                             + topics.refused() + " rejected by limits, "
@@ -231,30 +231,30 @@ public final class StatusText {
         }
     }
 
-    private void slow(List<NodeStatus.Slow> receivers) {
+    private void addSlowReceivers(List<NodeStatus.Slow> receivers) {
         receivers.stream()
                 .sorted(Comparator.comparingLong(NodeStatus.Slow::count).reversed())
-                .limit(SLOW_SHOWN)
-                .forEach(r -> line(
+                .limit(SLOW_RECEIVERS_MAX)
+                .forEach(r -> addLine(
                         "",
                         r.receiver() + " was too slow for " + r.topic() + " " + Format.count(r.count(), "time", "times")
                                 + " (" + r.policy().toLowerCase(Locale.ROOT) + ")"));
-        if (receivers.size() > SLOW_SHOWN) {
-            line("", "and " + (receivers.size() - SLOW_SHOWN) + " more (see --json)");
+        if (receivers.size() > SLOW_RECEIVERS_MAX) {
+            addLine("", "and " + (receivers.size() - SLOW_RECEIVERS_MAX) + " more (see --json)");
         }
     }
 
-    private void site(NodeStatus.SiteStatus site) {
+    private void addSite(NodeStatus.SiteStatus site) {
         if (!site.name().isEmpty()) {
-            line(
+            addLine(
                     "site",
                     site.name() + "; sent " + Format.bytes(site.crossSiteBytesSent())
                             + " of file data to other sites, received " + Format.bytes(site.crossSiteBytesReceived()));
         }
     }
 
-    private void traffic(NodeStatus.Traffic traffic, NodeStatus.SiteStatus site) {
-        line(
+    private void addTraffic(NodeStatus.Traffic traffic, NodeStatus.SiteStatus site) {
+        addLine(
                 "traffic",
                 "sent " + Format.bytes(traffic.bulkBytesSent()) + " of file data and "
                         + Format.bytes(traffic.treeBytesSent()) + " on tree links, received "
@@ -265,7 +265,7 @@ public final class StatusText {
                                 traffic.sourceLimitBitsPerSecond(),
                                 site.limitBitsPerSecond())));
         if (!traffic.linkEnds().isEmpty()) {
-            line("links ended", LinkReasonText.of(traffic.linkEnds()));
+            addLine("links ended", LinkReasonText.of(traffic.linkEnds()));
         }
     }
 }

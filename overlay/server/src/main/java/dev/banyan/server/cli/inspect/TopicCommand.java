@@ -77,12 +77,12 @@ public final class TopicCommand {
                     + (pattern ? "that matches '" : "'") + topic + "'; 'banyan topic list' lists the stored topics");
         }
         if (!report.complete()) {
-            throw new CommandFailedException("the purge is recorded, but pending on " + pending(report)
+            throw new CommandFailedException("the purge is recorded, but pending on " + pendingStores(report)
                     + "; follow it with 'banyan topic purges'");
         }
     }
 
-    private static String pending(PurgeReport report) {
+    private static String pendingStores(PurgeReport report) {
         return report.pending().entrySet().stream()
                 .map(store -> store.getKey() + " (" + store.getValue() + ")")
                 .collect(Collectors.joining(", "));
@@ -113,7 +113,7 @@ public final class TopicCommand {
                     purge.requestedAt(),
                     purge.author(),
                     String.join(" ", purge.purged()),
-                    purge.complete() ? "-" : pending(purge))));
+                    purge.complete() ? "-" : pendingStores(purge))));
             console.print(table);
         }
     }

@@ -73,12 +73,12 @@ public final class TreeCommand implements Runnable {
                         depth == null ? OptionalInt.empty() : OptionalInt.of(depth),
                         new Listing(console.outIsTerminal() && !all)));
         text.summary().forEach(console::note);
-        text.lines(console.unicode(), console.resultColumns()).forEach(console::print);
+        text.lines(console.canDrawBoxes(), console.resultColumns()).forEach(console::print);
     }
 
     private TreeReport filtered(TreeReport report) {
         TreeShape shape = new TreeShape(report);
-        Set<String> selected = shape.below(
+        Set<String> selected = shape.subtree(
                 member == null ? shape.roots() : List.of(member), depth == null ? Integer.MAX_VALUE : depth);
         List<TreeReport.Node> nodes = report.nodes().stream()
                 .filter(each -> selected.contains(each.name()))

@@ -58,7 +58,7 @@ final class TreeShape {
     }
 
     /** Returns these members and their descendants down to {@code depth} levels below them. */
-    Set<String> below(List<String> tops, int depth) {
+    Set<String> subtree(List<String> tops, int depth) {
         Set<String> members = new HashSet<>();
         levels(tops).stream().limit(depth + 1L).forEach(members::addAll);
         return members;

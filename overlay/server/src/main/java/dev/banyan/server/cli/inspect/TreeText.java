@@ -40,7 +40,7 @@ final class TreeText {
         this.hasEdges =
                 report.nodes().stream().anyMatch(node -> NodeRole.EDGE.text().equals(node.role()));
         this.depth = view.depth().orElseGet(() -> fittingDepth(shape.levels(tops), view.listing()));
-        this.shown = shape.below(tops, depth);
+        this.shown = shape.subtree(tops, depth);
     }
 
     /** Returns the greatest depth that fits the listing's row limit, but at least 1, so that more than the root is drawn. */
@@ -65,15 +65,15 @@ final class TreeText {
             int connected = levels.stream().mapToInt(List::size).sum();
             lines.add(members + " members: " + connected + " in " + Format.count(roots.size(), "tree", "trees")
                     + " of depth " + Math.max(0, levels.size() - 1)
-                    + count(report.nodes().size() - connected, "not connected to a root")
-                    + count(report.silent().size(), "did not respond")
-                    + count(report.lost().size(), "unreachable"));
+                    + countSuffix(report.nodes().size() - connected, "not connected to a root")
+                    + countSuffix(report.silent().size(), "did not respond")
+                    + countSuffix(report.lost().size(), "unreachable"));
         }
         view.top().ifPresent(top -> lines.add("path: " + String.join(" > ", shape.pathTo(top))));
         return lines;
     }
 
-    private static String count(int members, String state) {
+    private static String countSuffix(int members, String state) {
         return members == 0 ? "" : ", " + members + " " + state;
     }
 
@@ -82,7 +82,7 @@ final class TreeText {
         TreeDrawing drawing = new TreeDrawing(unicode, this::shownChildren, this::row);
         tops.forEach(drawing::add);
         List<String> lines = new ArrayList<>(drawing.text(width));
-        Set<String> connected = shape.below(tops, Integer.MAX_VALUE);
+        Set<String> connected = shape.subtree(tops, Integer.MAX_VALUE);
         if (shown.size() < connected.size() && view.depth().isEmpty()) {
             lines.addAll(Wrapping.lines(
                     "and " + (connected.size() - shown.size()) + " more below depth " + depth
@@ -112,9 +112,9 @@ final class TreeText {
         if (!report.silent().isEmpty()) {
             lines.add("no response from: " + listing.names(report.silent()));
         }
-        listing.shown(report.lost())
+        listing.shownRows(report.lost())
                 .forEach(lost -> lines.add("unreachable since " + lost.since() + ": " + lost.name()));
-        lines.addAll(listing.rest(report.lost().size(), "use --all"));
+        lines.addAll(listing.moreLine(report.lost().size(), "use --all"));
         return lines;
     }
 
@@ -137,7 +137,7 @@ final class TreeText {
         if (children > 0) {
             remarks.add(Format.count(children, "child", "children"));
             if (shownChildren(name).isEmpty()) {
-                remarks.add((shape.below(List.of(name), Integer.MAX_VALUE).size() - 1) + " below");
+                remarks.add((shape.subtree(List.of(name), Integer.MAX_VALUE).size() - 1) + " below");
             }
         }
         if (!node.attached()) {
@@ -145,11 +145,11 @@ final class TreeText {
         }
         return new TreeDrawing.Row(
                 name,
-                List.of(node.parent() == null ? "root" : Format.millis(node.rttMillis()), sentDownTo(node)),
+                List.of(node.parent() == null ? "root" : Format.millis(node.rttMillis()), bytesFromParent(node)),
                 String.join(", ", remarks));
     }
 
-    private String sentDownTo(TreeReport.Node node) {
+    private String bytesFromParent(TreeReport.Node node) {
         return Optional.ofNullable(node.parent())
                 .flatMap(shape::node)
                 .flatMap(parent -> parent.links().stream()

@@ -39,7 +39,7 @@ public final class WhyCommand implements Runnable {
 
     @Override
     public void run() {
-        WhyReport report = node.client().why(member);
+        WhyReport report = node.client().explainParent(member);
         if (json) {
             console.printJson(report);
         } else {

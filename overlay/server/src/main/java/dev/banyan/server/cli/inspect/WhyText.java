@@ -21,7 +21,7 @@ final class WhyText {
             return List.of(report.member() + " is not attached to the tree yet");
         }
         List<String> lines = new ArrayList<>(Wrapping.lines(
-                report.member() + inSite(report) + " " + position(change) + " since " + events.time(change.at()),
+                report.member() + siteSuffix(report) + " " + position(change) + " since " + events.time(change.at()),
                 width,
                 2));
         String reason = EventText.reason(change);
@@ -29,13 +29,13 @@ final class WhyText {
             lines.addAll(Wrapping.lines("reason: " + reason, width, 2));
         }
         if (change.reason() != null && change.to() != null) {
-            lines.addAll(candidates(change.to(), change, change.reason(), report.sites())
+            lines.addAll(candidateTable(change.to(), change, change.reason(), report.sites())
                     .lines(width));
         }
         return lines;
     }
 
-    private static String inSite(WhyReport report) {
+    private static String siteSuffix(WhyReport report) {
         String site = report.sites().get(report.member());
         return site == null ? "" : " (site " + site + ")";
     }
@@ -47,7 +47,7 @@ final class WhyText {
         return change.to() == null ? "has been the root" : "has been a child of " + change.to();
     }
 
-    private static Table candidates(
+    private static Table candidateTable(
             String parent, JournalEntry change, JournalEntry.Reason reason, Map<String, String> sites) {
         Table table = new Table()
                 .name("")

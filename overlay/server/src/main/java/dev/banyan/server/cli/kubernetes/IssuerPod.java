@@ -7,8 +7,8 @@ import dev.banyan.overlay.net.security.Certificates;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.server.cli.CommandFactory;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.identity.InitCommand;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
 import dev.banyan.server.identity.issuer.TokenEntry;
@@ -36,22 +36,22 @@ final class IssuerPod {
 
     /** Makes one attempt to prepare the pod. Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare() throws IOException {
-        if (!pod.identity().exists()) {
+        if (!pod.identity().hasCertificate()) {
             // Creating a new CA here would silently replace the existing cluster.
             if (pod.awaitsRestore()
                     || pod.hasOperatorToken()
-                    || secret(pod.core()).ca().isPresent()) {
+                    || readSecret(pod.core()).caKeyId().isPresent()) {
                 return Optional.of("the issuer's volume is empty; restore it with 'kubectl -n " + pod.namespace()
                         + " exec -i " + pod.name()
                         + " -c prepare -- banyan ca restore --with-tokens - <BACKUP'. To start a new cluster instead, uninstall the chart, delete any token"
                         + " Secrets of your own, and install it without core.awaitRestore");
             }
-            initialise();
+            createCluster();
         }
-        try (StateDirectory ignored = StateDirectory.borrow(pod.state())) {
+        try (StateDirectory ignored = StateDirectory.lockForCommand(pod.state())) {
             if (issuer.exists()) {
-                publish(pod.core(), true);
-                publish(pod.edge(), false);
+                publishToken(pod.core(), true);
+                publishToken(pod.edge(), false);
             }
             return Optional.empty();
         } catch (OverlayException e) {
@@ -59,22 +59,22 @@ final class IssuerPod {
         }
     }
 
-    private void initialise() {
+    private void createCluster() {
         // Discard the output of 'banyan init', whose advice does not apply to a pod.
-        CommandLine init = new CommandLine(InitCommand.class, new ConsoleFactory(Console.silent()));
+        CommandLine init = new CommandLine(InitCommand.class, new CommandFactory(Console.silent()));
         init.parseArgs(
                 "--directory=" + pod.state().getParent(),
                 "--cluster=" + pod.cluster(),
                 "--name=" + pod.name(),
-                "--address=" + address());
+                "--address=" + linkAddress());
         init.<InitCommand>getCommand().run();
         console.print("created the cluster " + pod.cluster());
     }
 
-    private void publish(Pod.Workload workload, boolean isCore) throws IOException {
-        JoinSecret secret = secret(workload);
+    private void publishToken(Pod.Workload workload, boolean isCore) throws IOException {
+        JoinSecret secret = readSecret(workload);
         // A constant ID lets each token replace that of an earlier installation.
-        String id = JoinToken.idOf(workload.secret());
+        String id = JoinToken.idOf(workload.secretName());
         Optional<JoinToken> token = secret.token();
         // If the operator supplies the tokens, as earlier charts required, the issuer creates none.
         if (workload.hasOperatorToken()
@@ -84,7 +84,7 @@ final class IssuerPod {
         } else if (token.isEmpty()
                 || !secret.isBound()
                 || !issuer.hasToken(token.get())
-                || !token.get().issuer().addresses().contains(address())) {
+                || !token.get().issuer().addresses().contains(linkAddress())) {
             TokenEntry.Terms terms = new TokenEntry.Terms(
                     0,
                     isCore,
@@ -93,18 +93,19 @@ final class IssuerPod {
                     NodeSettings.of(NodeConfig.load(pod.config(), List.of()).config())
                             .deployers(),
                     pod.namespace() + ":" + workload.serviceAccount());
-            token = Optional.of(issuer.replaceToken(id, terms, List.of(address()), Instant.now()));
-            console.print("created " + token.get() + " for the Secret " + workload.secret());
+            token = Optional.of(issuer.replaceToken(id, terms, List.of(linkAddress()), Instant.now()));
+            console.print("created " + token.get() + " for the Secret " + workload.secretName());
         }
         secret.publish(api, Certificates.keyId(issuer.ca().read().certificate().getPublicKey()), token);
     }
 
-    private JoinSecret secret(Pod.Workload workload) throws IOException {
-        return JoinSecret.read(api, pod.namespace(), workload.secret());
+    private JoinSecret readSecret(Pod.Workload workload) throws IOException {
+        return JoinSecret.read(api, pod.namespace(), workload.secretName());
     }
 
-    private String address() {
-        ListenSettings link = ListenSettings.from(Section.at(NodeConfig.raw(pod.config()), "banyan.link"));
-        return link.advertised(link.port());
+    private String linkAddress() {
+        ListenSettings link =
+                ListenSettings.from(Section.at(NodeConfig.readWithoutJoinState(pod.config()), "banyan.link"));
+        return link.advertisedAddress(link.port());
     }
 }

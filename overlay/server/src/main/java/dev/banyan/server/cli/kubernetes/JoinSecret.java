@@ -28,7 +28,7 @@ record JoinSecret(String path, ObjectNode object) {
     }
 
     /** The key ID of the cluster's CA; empty until the issuer has started. */
-    Optional<String> ca() {
+    Optional<String> caKeyId() {
         return value("ca");
     }
 

@@ -19,9 +19,9 @@ import java.util.Optional;
 /** Prepares a pod other than the issuer's: discards any identity left by another cluster, and enrols the node. Blocking. */
 final class JoiningPod {
     /** The name of the file in {@link Pod#output} that passes the join token to the node. */
-    static final String TOKEN = "join-token";
+    static final String TOKEN_FILE = "join-token";
 
-    private static final int CONNECT_MILLIS = 3_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     private final Pod pod;
     private final KubernetesApi api;
@@ -44,14 +44,14 @@ final class JoiningPod {
         if (pod.hasOperatorToken()) {
             return Optional.empty();
         }
-        String name = (pod.isCore() ? pod.core() : pod.edge()).secret();
+        String name = (pod.isCore() ? pod.core() : pod.edge()).secretName();
         JoinSecret secret = JoinSecret.read(api, pod.namespace(), name);
-        boolean hasJoined = pod.identity().exists();
-        if (secret.ca().isEmpty()) {
+        boolean hasJoined = pod.identity().hasCertificate();
+        if (secret.caKeyId().isEmpty()) {
             // An upgrade restarts the issuer last, so the Secret may stay empty until then. A pod that has joined must
             // not wait for that.
             if (!hasJoined || !isIssuerRunning()) {
-                return Optional.of("waiting for the pod " + pod.issuer() + " to write the Secret " + name
+                return Optional.of("waiting for the pod " + pod.issuerPodName() + " to write the Secret " + name
                         + "; if that pod is ready, restart it");
             }
             secret = JoinSecret.read(api, pod.namespace(), name);
@@ -63,7 +63,7 @@ final class JoiningPod {
                     : Optional.of(
                             "waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
         }
-        if (hasJoined && isForeign(token.get(), secret.ca())) {
+        if (hasJoined && isFromOtherCluster(token.get(), secret.caKeyId())) {
             if (Files.exists(pod.state().resolveSibling("node.conf"))) {
                 return Optional.of(
                         "the volume belongs to a node that was set up outside Kubernetes; choose another edge.hostPath");
@@ -76,12 +76,12 @@ final class JoiningPod {
         }
         // An unbound token comes from an issuer that still runs 0.3.0, because an upgrade restarts it last.
         SecretFiles.write(SecretFiles.Content.secret(
-                pod.output().resolve(TOKEN), token.get().text()));
+                pod.output().resolve(TOKEN_FILE), token.get().text()));
         return Optional.empty();
     }
 
     /** Whether the identity is from another cluster: both the CA and the issuer's key differ. Within a cluster, only one changes at a time. */
-    private boolean isForeign(JoinToken token, Optional<String> ca) throws IOException {
+    private boolean isFromOtherCluster(JoinToken token, Optional<String> ca) throws IOException {
         IdentityDirectory identity = pod.identity();
         return ca.isPresent()
                 && identity.issuer()
@@ -101,7 +101,7 @@ final class JoiningPod {
     private static boolean acceptsConnections(String address) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             URI parsed = URI.create("//" + address);
-            socket.connect(new InetSocketAddress(parsed.getHost(), parsed.getPort()), CONNECT_MILLIS);
+            socket.connect(new InetSocketAddress(parsed.getHost(), parsed.getPort()), CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException | IllegalArgumentException e) {
             return false;

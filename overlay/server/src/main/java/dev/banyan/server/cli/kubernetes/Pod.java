@@ -42,14 +42,14 @@ record Pod(
             return new Workload(section.text("name"), section.text("service-account"), section.flag("operator-token"));
         }
 
-        String secret() {
+        String secretName() {
             return name + "-join";
         }
     }
 
     /** @param chart the file of the chart's settings */
     static Pod read(Path config, Path chart) {
-        Section banyan = Section.at(NodeConfig.raw(config), "banyan");
+        Section banyan = Section.at(NodeConfig.readWithoutJoinState(config), "banyan");
         Section pod = Section.at(ConfigFile.parse(chart).resolve(), "");
         return new Pod(
                 config,
@@ -67,12 +67,12 @@ record Pod(
                 pod.flag("await-restore"));
     }
 
-    String issuer() {
+    String issuerPodName() {
         return core.name() + "-0";
     }
 
     boolean isIssuer() {
-        return isCore && name.equals(issuer());
+        return isCore && name.equals(issuerPodName());
     }
 
     boolean hasOperatorToken() {

@@ -37,7 +37,7 @@ public final class PodCommand {
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     /** If errors persist for this long, the container fails, so that the pod's status shows the problem. */
-    private static final Duration FAILING_MAX = Duration.ofMinutes(1);
+    private static final Duration ERROR_DURATION_MAX = Duration.ofMinutes(1);
 
     /** Limits the wait for the clean-up pods, so that a machine that is down does not block the uninstallation. */
     private static final Duration CLEANUP_MAX = Duration.ofMinutes(1);
@@ -55,9 +55,9 @@ public final class PodCommand {
 
     @Command(name = "prepare", hidden = true, description = "Obtain the pod's site and certificate.")
     void prepare(@Parameters(paramLabel = "DIR") Path directory) throws InterruptedException {
-        KubernetesApi api = ApiServerClient.own();
+        KubernetesApi api = ApiServerClient.forThisPod();
         Pod pod = Pod.read(directory.resolve("node.conf"), directory.resolve("chart.conf"));
-        repeat(() -> prepare(pod, api, console, token -> join(pod, token)), WAIT_MAX)
+        retryUntilDone(() -> prepare(pod, api, console, token -> join(pod, token)), WAIT_MAX)
                 .ifPresent(reason -> {
                     throw new CommandFailedException(reason);
                 });
@@ -84,20 +84,20 @@ public final class PodCommand {
                 ? new IssuerPod(pod, api, console).prepare()
                 : new JoiningPod(pod, api, console).prepare(joiner);
         if (pending.isEmpty()) {
-            Path token = pod.output().resolve(JoiningPod.TOKEN);
+            Path token = pod.output().resolve(JoiningPod.TOKEN_FILE);
             String settings = "banyan.join.token-file = "
                     + ConfigUtil.quoteString(
                             (pod.hasOperatorToken() || Files.notExists(token) ? pod.operatorToken() : token).toString())
                     + "\n"
-                    + site(pod, api, console)
+                    + readSite(pod, api, console)
                             .map(site -> "banyan.labels.site = " + ConfigUtil.quoteString(site) + "\n")
                             .orElse("");
-            SecretFiles.write(SecretFiles.Content.open(pod.output().resolve("pod.conf"), settings));
+            SecretFiles.write(SecretFiles.Content.worldReadable(pod.output().resolve("pod.conf"), settings));
         }
         return pending;
     }
 
-    private static Optional<String> site(Pod pod, KubernetesApi api, Console console) throws IOException {
+    private static Optional<String> readSite(Pod pod, KubernetesApi api, Console console) throws IOException {
         if (pod.siteLabel().isEmpty()) {
             return Optional.empty();
         }
@@ -114,9 +114,9 @@ public final class PodCommand {
     void awaitCleanup(
             @Parameters(paramLabel = "NAMESPACE") String namespace, @Parameters(paramLabel = "NAME") String name)
             throws InterruptedException {
-        KubernetesApi api = ApiServerClient.own();
+        KubernetesApi api = ApiServerClient.forThisPod();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
-        repeat(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_MAX)
+        retryUntilDone(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_MAX)
                 .ifPresent(reason -> console.error("warning: gave up " + reason));
     }
 
@@ -132,7 +132,7 @@ public final class PodCommand {
     }
 
     /** Repeats a step until it is complete. If the time limit passes first, returns the reason why it still waits. */
-    private Optional<String> repeat(Step step, Duration limit) throws InterruptedException {
+    private Optional<String> retryUntilDone(Step step, Duration limit) throws InterruptedException {
         long began = System.nanoTime();
         long lastWithoutError = began;
         Optional<String> logged = Optional.empty();
@@ -143,7 +143,7 @@ public final class PodCommand {
                 lastWithoutError = System.nanoTime();
             } catch (IOException e) {
                 pending = Optional.of(String.valueOf(e.getMessage()));
-                if (System.nanoTime() - lastWithoutError > FAILING_MAX.toNanos()) {
+                if (System.nanoTime() - lastWithoutError > ERROR_DURATION_MAX.toNanos()) {
                     throw new CommandFailedException(pending.get(), e);
                 }
             }

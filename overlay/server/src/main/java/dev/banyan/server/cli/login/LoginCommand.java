@@ -59,14 +59,14 @@ public final class LoginCommand implements Runnable {
         }
         NodeChoice choice = new NodeChoice(NodeOptions.defaultFile(), console.environment());
         if (print) {
-            String password = choice.configured(console).authenticate();
+            String password = choice.nodeOfToken(console).authenticate();
             console.makeOutPrivate();
             console.print(password);
             return;
         }
-        RemoteNode node = new RemoteNode(RemoteNode.parse(readToken(), "the token"), "the token", console);
+        RemoteNode node = new RemoteNode(RemoteNode.parseToken(readToken(), "the token"), "the token", console);
         node.authenticate();
-        StoredLogin login = StoredLogin.in(console.environment());
+        StoredLogin login = StoredLogin.locate(console.environment());
         login.write(node.token());
         console.print("logged in to " + node.client().address() + " with the grant "
                 + node.token().grant() + "; the token is in " + login.file());

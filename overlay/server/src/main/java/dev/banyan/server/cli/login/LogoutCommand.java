@@ -21,7 +21,7 @@ public final class LogoutCommand implements Runnable {
 
     @Override
     public void run() {
-        StoredLogin login = StoredLogin.in(console.environment());
+        StoredLogin login = StoredLogin.locate(console.environment());
         console.print(login.delete() ? "deleted " + login.file() : "no token is stored");
     }
 }

@@ -128,8 +128,8 @@ public final class AnswerCommand implements Runnable {
         }
         try {
             CompletableFuture<byte[]> output = new CompletableFuture<>();
-            Threads.daemon("answer", () -> read(program, output)).start();
-            Threads.daemon("answer", () -> write(program, question)).start();
+            Threads.daemon("answer", () -> readStdout(program, output)).start();
+            Threads.daemon("answer", () -> writeStdin(program, question)).start();
             byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (answer.length > ANSWER_BYTES_MAX) {
                 throw new CommandFailedException("the response is too long: " + name + " printed more than "
@@ -145,7 +145,7 @@ public final class AnswerCommand implements Runnable {
             return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
         } catch (TimeoutException e) {
             throw new CommandFailedException(
-                    name + " took longer than " + Durations.text(within) + " (answer --within)", e);
+                    name + " took longer than " + Durations.format(within) + " (answer --within)", e);
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot read the output of " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
@@ -158,7 +158,7 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    private static void read(Process program, CompletableFuture<byte[]> output) {
+    private static void readStdout(Process program, CompletableFuture<byte[]> output) {
         try (InputStream stdout = program.getInputStream()) {
             output.complete(stdout.readNBytes(ANSWER_BYTES_MAX + 1));
         } catch (IOException e) {
@@ -166,7 +166,7 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    private static void write(Process program, String question) {
+    private static void writeStdin(Process program, String question) {
         try (OutputStream stdin = program.getOutputStream()) {
             stdin.write(question.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -85,7 +85,7 @@ public final class AskCommand implements Runnable {
     @Override
     public void run() {
         AdminClient client = node.client();
-        List<String> selection = targets.selection(console, client, true);
+        List<String> selection = targets.criteria(console, client, true);
         AnswersReport report = client.queries().ask(topic, text, timeout, selection);
         Listing listing = new Listing(console.outIsTerminal() && !all);
         List<String> withoutResponder = report.without().stream()
@@ -108,7 +108,7 @@ public final class AskCommand implements Runnable {
         }
         if (!report.silent().isEmpty()) {
             console.note(
-                    "banyan: no response within " + Durations.text(timeout) + ": " + listing.names(report.silent()));
+                    "banyan: no response within " + Durations.format(timeout) + ": " + listing.names(report.silent()));
         }
         if (report.answers().isEmpty()) {
             throw new CommandFailedException(explainNoResponses(report));
@@ -138,10 +138,10 @@ public final class AskCommand implements Runnable {
                 byText.computeIfAbsent(text.strip(), same -> new ArrayList<>()).add(member));
         List<Map.Entry<String, List<String>>> groups = new ArrayList<>(byText.entrySet());
         groups.sort(Comparator.comparingInt(group -> -group.getValue().size()));
-        listing.shown(groups)
+        listing.shownRows(groups)
                 .forEach(group ->
                         lines.add(prefix + Format.names(group.getValue(), EXAMPLES_MAX) + ": " + group.getKey()));
-        lines.addAll(listing.rest(groups.size(), "use --all, --to or --where"));
+        lines.addAll(listing.moreLine(groups.size(), "use --all, --to or --where"));
         return lines;
     }
 

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
-import dev.banyan.server.cli.client.MessageSocket;
+import dev.banyan.server.cli.client.WebSocketUpload;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.util.Arrays;
 final class LineMessages {
     private LineMessages() {}
 
-    static MessageSocket.Messages of(InputStream stream) {
+    static WebSocketUpload.MessageSource of(InputStream stream) {
         return to -> {
             InputStream in = new BufferedInputStream(stream);
             ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -21,8 +21,8 @@ final class LineMessages {
                     to.accept(withoutCarriageReturn(line.toByteArray()));
                     line.reset();
                     number++;
-                } else if (line.size() == MessageSocket.MESSAGE_BYTES_MAX) {
-                    throw new IOException("line " + number + " is longer than " + MessageSocket.MESSAGE_BYTES_MAX
+                } else if (line.size() == WebSocketUpload.MESSAGE_BYTES_MAX) {
+                    throw new IOException("line " + number + " is longer than " + WebSocketUpload.MESSAGE_BYTES_MAX
                             + " bytes, the maximum size of a message");
                 } else {
                     line.write(next);

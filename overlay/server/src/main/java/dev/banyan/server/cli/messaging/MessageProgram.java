@@ -51,7 +51,7 @@ final class MessageProgram {
 
     private final String command;
     private final CommandShell shell;
-    private String lastMessage = "";
+    private String lastMessageName = "";
     private long pauseMillis;
 
     MessageProgram(String command) {
@@ -64,11 +64,12 @@ final class MessageProgram {
     }
 
     /** Sleeps, with exponential back-off, if this message is a redelivery of the previous message. */
-    void pauseBefore(TopicLine message) {
+    void backOffIfRedelivered(TopicLine message) {
         String name = nameOf(message);
-        pauseMillis =
-                name.equals(lastMessage) ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis)) : 0;
-        lastMessage = name;
+        pauseMillis = name.equals(lastMessageName)
+                ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis))
+                : 0;
+        lastMessageName = name;
         Waiting.pause(Duration.ofMillis(pauseMillis));
     }
 
@@ -87,7 +88,7 @@ final class MessageProgram {
                 "BANYAN_MESSAGE_TOPIC", Objects.requireNonNullElse(message.topic(), topic),
                 "BANYAN_MESSAGE_PUBLISHER", String.valueOf(message.publisher()),
                 "BANYAN_MESSAGE_NUMBER", String.valueOf(message.number()));
-        if (variables.values().stream().anyMatch(shell::mayInterpret)) {
+        if (variables.values().stream().anyMatch(shell::risksInjection)) {
             throw new Failure(
                     "--exec rejects " + nameOf(message) + ", because cmd.exe could run a part of its topic or"
                             + " publisher as a command; use names without \" & | < > ^ % ! ( )",
@@ -99,9 +100,9 @@ final class MessageProgram {
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
             builder.environment().putAll(variables);
             Process program = builder.start();
-            write(program, message);
+            writeStdin(program, message);
             int status = program.waitFor();
-            if (shell.couldNotStart(status)) {
+            if (shell.isStartFailure(status)) {
                 throw new NotStarted(
                         "the shell exited with code " + status + "; check the program's path and permissions");
             }
@@ -116,7 +117,7 @@ final class MessageProgram {
         }
     }
 
-    private static void write(Process program, TopicLine message) {
+    private static void writeStdin(Process program, TopicLine message) {
         String text = message.value();
         try (OutputStream stdin = program.getOutputStream()) {
             stdin.write(

@@ -17,22 +17,22 @@ final class PositionSaver implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** Sends an acknowledgement to the node; {@code end} also ends the subscription. */
-    interface Node {
+    interface Acknowledger {
         void acknowledge(@Nullable String ack, boolean end);
     }
 
     private final Console console;
     private final PrintedEvents printed;
-    private final Node node;
+    private final Acknowledger acknowledger;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("banyan-acknowledger", task));
     private boolean isFailing;
     private boolean isClosed;
 
-    PositionSaver(Console console, PrintedEvents printed, Node node) {
+    PositionSaver(Console console, PrintedEvents printed, Acknowledger acknowledger) {
         this.console = console;
         this.printed = printed;
-        this.node = node;
+        this.acknowledger = acknowledger;
     }
 
     void start() {
@@ -46,7 +46,7 @@ final class PositionSaver implements AutoCloseable {
             return;
         }
         try {
-            printed.acknowledge(ack -> node.acknowledge(ack, false));
+            printed.acknowledge(ack -> acknowledger.acknowledge(ack, false));
             isFailing = false;
         } catch (CommandFailedException e) {
             if (!isFailing) {
@@ -59,22 +59,22 @@ final class PositionSaver implements AutoCloseable {
     /** Stops saving. If an event has been read, acknowledges it, ends the subscription, and waits until the position is on disk. */
     synchronized void end() {
         isClosed = true;
-        printed.lastRead().ifPresent(ack -> node.acknowledge(ack, true));
+        printed.lastReadAck().ifPresent(ack -> acknowledger.acknowledge(ack, true));
     }
 
     /** Like {@link #end}, but tells the node even if no event was read, so that the last message does not count against a delivery limit. */
-    synchronized void decline() {
+    synchronized void endWithoutDelivery() {
         isClosed = true;
-        node.acknowledge(printed.lastRead().orElse(null), true);
+        acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);
     }
 
     /** Ends the subscription early, after a termination signal or a gap. Does nothing if already closed. */
-    synchronized void stop(boolean hasDeliveryLimit) {
+    synchronized void endEarly(boolean hasDeliveryLimit) {
         if (isClosed) {
             return;
         }
         if (hasDeliveryLimit) {
-            decline();
+            endWithoutDelivery();
         } else {
             end();
         }

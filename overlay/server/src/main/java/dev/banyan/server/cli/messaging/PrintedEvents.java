@@ -26,26 +26,26 @@ final class PrintedEvents {
     /** Counts one byte per character, so it may be too low. That can only delay an acknowledgement, and thus repeat an event. */
     private long printedBytes;
 
-    private @Nullable String lastRead;
+    private @Nullable String lastReadAck;
     private @Nullable String lastAcknowledged;
 
     PrintedEvents(LongSupplier unreadBytes) {
         this.unreadBytes = unreadBytes;
     }
 
-    synchronized void printed(String line) {
+    synchronized void recordLine(String line) {
         printedBytes += line.codePointCount(0, line.length()) + 1L;
     }
 
     /** Records that all lines of an event have been printed. */
-    synchronized void add(String ack) {
+    synchronized void recordEvent(String ack) {
         unread.add(new Event(printedBytes, ack));
     }
 
-    /** Waits until all events have been read, or the reader makes no progress for {@code pause}. Returns whether all have been read. */
-    boolean awaitReader(Duration pause) {
+    /** Waits until all events have been read, or the reader makes no progress for {@code stallTimeout}. Returns whether all have been read. */
+    boolean awaitReader(Duration stallTimeout) {
         long progressNanos = System.nanoTime();
-        while (!areAllRead() && System.nanoTime() - progressNanos < pause.toNanos()) {
+        while (!areAllRead() && System.nanoTime() - progressNanos < stallTimeout.toNanos()) {
             if (removeReadEvents()) {
                 progressNanos = System.nanoTime();
             } else {
@@ -63,20 +63,20 @@ final class PrintedEvents {
         long readBytes = printedBytes - unreadBytes.getAsLong();
         int before = unread.size();
         while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
-            lastRead = unread.remove().ack();
+            lastReadAck = unread.remove().ack();
         }
         return unread.size() < before;
     }
 
     /** Returns the {@code ack} value of the last event that has been read. */
-    synchronized Optional<String> lastRead() {
+    synchronized Optional<String> lastReadAck() {
         removeReadEvents();
-        return Optional.ofNullable(lastRead);
+        return Optional.ofNullable(lastReadAck);
     }
 
-    /** Sends {@link #lastRead} to the node, unless that value has already been acknowledged. */
+    /** Sends {@link #lastReadAck} to the node, unless that value has already been acknowledged. */
     void acknowledge(Consumer<String> node) {
-        lastRead().filter(ack -> !ack.equals(lastAcknowledged)).ifPresent(ack -> {
+        lastReadAck().filter(ack -> !ack.equals(lastAcknowledged)).ifPresent(ack -> {
             node.accept(ack);
             lastAcknowledged = ack;
         });
@@ -85,6 +85,6 @@ final class PrintedEvents {
     /** Forgets the events of a connection that has ended. */
     synchronized void forgetEvents() {
         unread.clear();
-        lastRead = null;
+        lastReadAck = null;
     }
 }

@@ -6,7 +6,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.client.MessageSocket;
+import dev.banyan.server.cli.client.WebSocketUpload;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
@@ -137,7 +137,7 @@ public final class PublishCommand implements Runnable {
         // changes apply.
         targets.members(console, client);
         PublishReport report = client.topics()
-                .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::show);
+                .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::printAck);
         long published = Objects.requireNonNull(report.published());
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
     }
@@ -176,7 +176,7 @@ public final class PublishCommand implements Runnable {
         }
     }
 
-    private MessageSocket.Messages argumentOrStdin() {
+    private WebSocketUpload.MessageSource argumentOrStdin() {
         String text = message;
         return text == null || text.equals("-")
                 ? LineMessages.of(stdin)
@@ -184,10 +184,10 @@ public final class PublishCommand implements Runnable {
     }
 
     /** Reads the whole file first, because it may be a pipe, whose size is unknown. */
-    private MessageSocket.Messages fileContent(Path path) {
+    private WebSocketUpload.MessageSource fileContent(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] content = in.readNBytes(MessageSocket.MESSAGE_BYTES_MAX + 1);
-            if (content.length > MessageSocket.MESSAGE_BYTES_MAX) {
+            byte[] content = in.readNBytes(WebSocketUpload.MESSAGE_BYTES_MAX + 1);
+            if (content.length > WebSocketUpload.MESSAGE_BYTES_MAX) {
                 throw new CommandFailedException(path + " exceeds the maximum size of a message; use 'banyan send'");
             }
             if (content.length == 0) {
@@ -206,11 +206,11 @@ public final class PublishCommand implements Runnable {
         }
     }
 
-    private void show(PublishReport.OfMessage acknowledgement) {
-        console.printResult(json, acknowledgement, () -> List.of(text(acknowledgement)));
+    private void printAck(PublishReport.OfMessage acknowledgement) {
+        console.printResult(json, acknowledgement, () -> List.of(describe(acknowledgement)));
     }
 
-    private static String text(PublishReport.OfMessage acknowledgement) {
+    private static String describe(PublishReport.OfMessage acknowledgement) {
         Integer stored = acknowledgement.copies();
         if (stored != null) {
             return acknowledgement.number() + ": stored on " + Format.count(stored, "node", "nodes");

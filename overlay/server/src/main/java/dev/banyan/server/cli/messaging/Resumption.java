@@ -12,18 +12,18 @@ final class Resumption {
     /** Beyond this limit, publishers are forgotten, and their messages may be printed again after a reconnection. */
     private static final int PUBLISHERS_MAX = 10_000;
 
-    private static final String DATA = "data: ";
-    private static final String ID = "id: ";
+    private static final String DATA_PREFIX = "data: ";
+    private static final String ID_PREFIX = "id: ";
 
     /** The number of the last printed message of each publisher, the least recently used first. */
-    private final Map<String, Long> printed = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Long> lastNumbers = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable String lastId;
     private @Nullable String nextId;
     private @Nullable String data;
 
     /** Discards any partial event, and returns the request headers with which a non-durable subscription resumes after its last event. */
-    Map<String, String> headers() {
+    Map<String, String> beginConnection() {
         data = null;
         nextId = null;
         Map<String, String> headers = new HashMap<>(Map.of("Accept", "text/event-stream"));
@@ -38,11 +38,11 @@ final class Resumption {
     }
 
     /** Parses one line of a Server-Sent Events stream. Returns the event's data if the line completes an event. */
-    Optional<String> eventEndedBy(String line) {
-        if (line.startsWith(DATA)) {
-            data = line.substring(DATA.length());
-        } else if (line.startsWith(ID)) {
-            nextId = line.substring(ID.length());
+    Optional<String> parseLine(String line) {
+        if (line.startsWith(DATA_PREFIX)) {
+            data = line.substring(DATA_PREFIX.length());
+        } else if (line.startsWith(ID_PREFIX)) {
+            nextId = line.substring(ID_PREFIX.length());
         } else if (line.isEmpty()) {
             Optional<String> event = Optional.ofNullable(data);
             data = null;
@@ -53,19 +53,19 @@ final class Resumption {
     }
 
     /** Returns whether this is a message that an earlier connection has processed. */
-    boolean isRepeated(TopicLine event) {
+    boolean isDuplicate(TopicLine event) {
         return TopicLine.MESSAGE.equals(event.type())
                 && event.number() != null
-                && event.number() <= printed.getOrDefault(event.publisher(), 0L);
+                && event.number() <= lastNumbers.getOrDefault(event.publisher(), 0L);
     }
 
     /** Records that an event has been printed, or that its command has succeeded. */
-    void processed(TopicLine event) {
+    void markProcessed(TopicLine event) {
         if (TopicLine.MESSAGE.equals(event.type()) && event.publisher() != null && event.number() != null) {
-            printed.merge(event.publisher(), event.number(), Math::max);
+            lastNumbers.merge(event.publisher(), event.number(), Math::max);
         }
-        if (printed.size() > PUBLISHERS_MAX) {
-            printed.remove(printed.keySet().iterator().next());
+        if (lastNumbers.size() > PUBLISHERS_MAX) {
+            lastNumbers.remove(lastNumbers.keySet().iterator().next());
         }
     }
 }

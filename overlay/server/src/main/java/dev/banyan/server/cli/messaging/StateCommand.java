@@ -81,15 +81,15 @@ public final class StateCommand {
                     .filter(line -> member.equals(line.member()))
                     .findFirst()
                     .orElseThrow(() -> new CommandFailedException(
-                            member + " has no value in table " + table + "; 'banyan state get" + node.typed() + " "
-                                    + ShellWord.of(table) + "' lists the members that have one"));
+                            member + " has no value in table " + table + "; 'banyan state get" + node.asArguments()
+                                    + " " + ShellWord.of(table) + "' lists the members that have one"));
             if (json) {
                 console.printJson(value);
             } else if (Boolean.FALSE.equals(value.alive())) {
                 throw new CommandFailedException(
                         member + " has left the group, so its value is stale; --json prints it anyway");
             } else {
-                console.print(value.shown());
+                console.print(value.displayText());
             }
         } else if (json) {
             console.printJson(values);
@@ -104,7 +104,7 @@ public final class StateCommand {
                     .text("", 0);
             values.forEach(value -> lines.row(List.of(
                     String.valueOf(value.member()),
-                    value.shown(),
+                    value.displayText(),
                     age(value, now) + " ago",
                     Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
             console.print(lines);
@@ -187,7 +187,7 @@ public final class StateCommand {
             @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json) {
         boolean ended = node.client().state().watch(table).forEach(line -> {
-            show(line, json);
+            printChange(line, json);
             return !console.outFailed();
         });
         if (ended) {
@@ -195,15 +195,15 @@ public final class StateCommand {
         }
     }
 
-    private void show(String json, boolean raw) throws IOException {
+    private void printChange(String json, boolean raw) throws IOException {
         ValueLine line = Json.read(json, ValueLine.class);
         if (line.error() != null) {
             throw new CommandFailedException("the change stream ended: " + line.error());
         }
         if (raw) {
             console.print(json);
-        } else if (line.wasWritten()) {
-            console.print(line.member() + ": " + line.shown()
+        } else if (line.hasValue()) {
+            console.print(line.member() + ": " + line.displayText()
                     + (Boolean.TRUE.equals(line.alive()) ? "" : " (left the group)"));
         } else {
             console.print(line.member() + " no longer has a value");

@@ -54,18 +54,18 @@ import picocli.CommandLine.Parameters;
             "banyan subscribe 'orders.>' --pattern --durable billing"
         })
 public final class SubscribeCommand implements Runnable {
-    private static final String LEAVING = "the subscription ended because the node is leaving its group";
+    private static final String NODE_LEAVING = "the subscription ended because the node is leaving its group";
     private static final long ENDLESS = Long.MAX_VALUE;
 
     /** A busy durable subscription acknowledges after this many events. */
-    private static final int ACK_EVERY = 512;
+    private static final int ACK_EVERY_EVENTS = 512;
 
     private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
 
     /** How long to wait for a stalled reader of stdout before saving the position: when idle, and when the subscription ends. */
-    private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
+    private static final Duration IDLE_STALL_TIMEOUT = Duration.ofMillis(3);
 
-    private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
+    private static final Duration FINAL_STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The wait before a reconnection doubles from RETRY_MIN to RETRY_MAX. */
     private static final Duration RETRY_MIN = Duration.ofMillis(250);
@@ -171,7 +171,7 @@ public final class SubscribeCommand implements Runnable {
     /** The cause of a gap that fails the command. */
     private @Nullable String lossCause;
 
-    private long lines;
+    private long eventCount;
     private long lastEventNanos;
     private boolean ready;
 
@@ -205,7 +205,7 @@ public final class SubscribeCommand implements Runnable {
         validateProcessingOptions();
         program = exec == null ? null : new MessageProgram(exec);
         if (durable != null || exec != null) {
-            stop.listen();
+            stop.installHandler();
         }
         remaining = count;
         isReplaying = durable != null || !start.equals("latest");
@@ -248,15 +248,15 @@ public final class SubscribeCommand implements Runnable {
     }
 
     /** With --durable alone, the first attempt is not retried, because its failure is more likely a mistake than a restart. */
-    private boolean resumes() {
+    private boolean shouldReconnect() {
         return reconnect || (durable != null && wasReady);
     }
 
     private void keepSubscribed(Map<String, String> parameters) {
         Duration delay = RETRY_MIN;
         String reported = "";
-        for (Optional<String> why = attempt(parameters); why.isPresent(); why = attempt(parameters)) {
-            if (!resumes()) {
+        for (Optional<String> why = subscribeOnce(parameters); why.isPresent(); why = subscribeOnce(parameters)) {
+            if (!shouldReconnect()) {
                 throw new CommandFailedException(why.get()
                         + (count == ENDLESS
                                 ? ""
@@ -274,21 +274,21 @@ public final class SubscribeCommand implements Runnable {
     }
 
     /** Connects once and reads the events. Returns why a reconnection is needed; empty if the command is done. */
-    private Optional<String> attempt(Map<String, String> parameters) {
+    private Optional<String> subscribeOnce(Map<String, String> parameters) {
         LineStream stream = null;
         try {
             // The address and the token can change with a restart.
             TopicClient client = node.client().topics();
-            stream = client.subscribe(topic, parameters, usesEventIds() ? resumption.headers() : Map.of());
+            stream = client.subscribe(topic, parameters, usesEventIds() ? resumption.beginConnection() : Map.of());
             if (wasConnected && usesEventIds() && !resumption.hasPosition()) {
                 show(TopicLine.interrupted(), Json.line(TopicLine.interrupted()));
             }
             wasConnected = true;
-            return consume(client, stream) ? Optional.of(LEAVING) : Optional.empty();
+            return consume(client, stream) ? Optional.of(NODE_LEAVING) : Optional.empty();
         } catch (CommandFailedException e) {
             if (isFinished
                     || stop.isRequested()
-                    || (stream == null && !(resumes() && e.getCause() instanceof IOException))) {
+                    || (stream == null && !(shouldReconnect() && e.getCause() instanceof IOException))) {
                 throw e;
             }
             return Optional.of(String.valueOf(e.getMessage()));
@@ -305,26 +305,26 @@ public final class SubscribeCommand implements Runnable {
                 console, printed, (ack, end) -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end))) {
             if (durable != null) {
                 saver.start();
-                stop.endWith(() -> saver.stop(maxDeliveries != null));
+                stop.setEndAction(() -> saver.endEarly(maxDeliveries != null));
             }
             Runnable onIdle = () -> {
                 explainDelay();
                 // With a delivery limit, nothing more arrives before the acknowledgement.
-                printed.awaitReader(maxDeliveries == null ? IDLE_PAUSE : FINAL_PAUSE);
+                printed.awaitReader(maxDeliveries == null ? IDLE_STALL_TIMEOUT : FINAL_STALL_TIMEOUT);
                 saver.save();
             };
             if (!usesEventIds()) {
-                return stream.forEach(line -> handle(saver, line), onIdle);
+                return stream.forEach(line -> handleEvent(saver, line), onIdle);
             }
-            return stream.forEachWithEmpty(
+            return stream.forEachIncludingEmpty(
                     line -> {
-                        Optional<String> event = resumption.eventEndedBy(line);
-                        return event.isEmpty() || handle(saver, event.get());
+                        Optional<String> event = resumption.parseLine(line);
+                        return event.isEmpty() || handleEvent(saver, event.get());
                     },
                     onIdle);
         } finally {
             // After a signal, the end of the stream must not be reported as a failure of the node.
-            stop.check();
+            stop.throwIfRequested();
         }
     }
 
@@ -349,33 +349,33 @@ public final class SubscribeCommand implements Runnable {
     }
 
     /** Prints one event or runs {@code --exec} for it, and returns whether to read further events. */
-    private boolean handle(PositionSaver saver, String line) throws IOException {
+    private boolean handleEvent(PositionSaver saver, String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
         wasReady |= ready;
         isReplaying &= !TopicLine.REPLAYED.equals(event.type());
-        stop.check();
+        stop.throwIfRequested();
         if (lossCause != null && TopicLine.MESSAGE.equals(event.type())) {
             finish(saver);
         }
-        if (resumption.isRepeated(event)) {
-            processed(event);
+        if (resumption.isDuplicate(event)) {
+            markProcessed(event);
         } else if (program != null && TopicLine.MESSAGE.equals(event.type())) {
             execute(program, saver, event);
             remaining--;
         } else {
             remaining -= show(event, line);
-            processed(event);
+            markProcessed(event);
         }
-        if (TopicLine.GAP.equals(event.type()) && !tolerates(event)) {
+        if (TopicLine.GAP.equals(event.type()) && !toleratesGap(event)) {
             lossCause = String.valueOf(event.cause());
         }
         if (console.outFailed() || remaining == 0 || mustStopAtGap()) {
             finish(saver);
             return false;
         }
-        if (++lines % ACK_EVERY == 0) {
+        if (++eventCount % ACK_EVERY_EVENTS == 0) {
             saver.save();
         }
         return true;
@@ -389,7 +389,7 @@ public final class SubscribeCommand implements Runnable {
     /** Saves the position, and fails if messages were missing. */
     private void finish(PositionSaver saver) {
         isFinished = true;
-        if (!console.outFailed() && !printed.awaitReader(FINAL_PAUSE)) {
+        if (!console.outFailed() && !printed.awaitReader(FINAL_STALL_TIMEOUT)) {
             console.note(
                     "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
         }
@@ -397,14 +397,14 @@ public final class SubscribeCommand implements Runnable {
             saver.end();
             return;
         }
-        saver.stop(maxDeliveries != null);
+        saver.endEarly(maxDeliveries != null);
         throw new CommandFailedException("the subscription to " + topic
                 + " is incomplete; use --allow-gaps to continue after a gap"
                 + (lossCause.equals(Delivery.Gap.Reason.SLOW.name()) ? ", or --slow block to make publishers wait" : "")
                 + (durable == null ? "" : "; the next run continues after this one"));
     }
 
-    private boolean tolerates(TopicLine gap) {
+    private boolean toleratesGap(TopicLine gap) {
         return allowGaps
                 || Boolean.TRUE.equals(gap.sparesStored())
                 || slow == Slow.demote
@@ -412,27 +412,27 @@ public final class SubscribeCommand implements Runnable {
     }
 
     private void execute(MessageProgram command, PositionSaver saver, TopicLine message) {
-        command.pauseBefore(message);
+        command.backOffIfRedelivered(message);
         try {
-            stop.process(() -> {
+            stop.runGuarded(() -> {
                 command.run(message, topic);
-                processed(message);
+                markProcessed(message);
             });
         } catch (MessageProgram.NotStarted e) {
             isFinished = true;
             if (maxDeliveries != null) {
-                saver.decline();
+                saver.endWithoutDelivery();
             }
             throw new CommandFailedException(e);
         }
     }
 
-    private void processed(TopicLine event) {
+    private void markProcessed(TopicLine event) {
         if (reconnect || durable != null) {
-            resumption.processed(event);
+            resumption.markProcessed(event);
         }
         if (!console.outFailed() && event.ack() != null) {
-            printed.add(event.ack());
+            printed.recordEvent(event.ack());
         }
     }
 
@@ -464,7 +464,7 @@ public final class SubscribeCommand implements Runnable {
     private void print(String line) {
         console.print(line);
         if (!console.outFailed()) {
-            printed.printed(line);
+            printed.recordLine(line);
         }
     }
 

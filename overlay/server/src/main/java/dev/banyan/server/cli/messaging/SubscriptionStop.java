@@ -20,7 +20,7 @@ final class SubscriptionStop {
 
     private final Console console;
     private final Signals signals;
-    private final ReentrantLock processing = new ReentrantLock();
+    private final ReentrantLock commandLock = new ReentrantLock();
     private final CountDownLatch signalled = new CountDownLatch(1);
     private volatile int exitCode;
     private volatile Runnable endSubscription = () -> {};
@@ -30,20 +30,20 @@ final class SubscriptionStop {
         this.signals = signals;
     }
 
-    void listen() {
-        signals.redirect(new FirstSignal(signals, System::nanoTime, this::received));
+    void installHandler() {
+        signals.redirect(new FirstSignal(signals, System::nanoTime, this::onSignal));
     }
 
     /** Sets the action that ends the current connection. The action must be idempotent. */
-    void endWith(Runnable action) {
+    void setEndAction(Runnable action) {
         endSubscription = action;
     }
 
     /** Ends the subscription and halts the process on the signal's thread, because the main thread may be blocked on I/O. */
-    private void received(String name, int number) {
+    private void onSignal(String name, int number) {
         exitCode = ExitCode.ofSignal(number);
         signalled.countDown();
-        if (processing.isLocked()) {
+        if (commandLock.isLocked()) {
             console.note("banyan: " + name + ": waiting for the command of --exec; a second signal stops immediately");
         }
         end();
@@ -51,13 +51,13 @@ final class SubscriptionStop {
     }
 
     private void end() {
-        processing.lock();
+        commandLock.lock();
         try {
             endSubscription.run();
         } catch (CommandFailedException e) {
             console.note("banyan: warning: the position was not saved: " + e.getMessage());
         } finally {
-            processing.unlock();
+            commandLock.unlock();
         }
     }
 
@@ -66,7 +66,7 @@ final class SubscriptionStop {
     }
 
     /** After a signal, ends the subscription and throws {@link CommandFailedException}. */
-    void check() {
+    void throwIfRequested() {
         if (isRequested()) {
             end();
             throw new CommandFailedException("interrupted", exitCode);
@@ -74,19 +74,19 @@ final class SubscriptionStop {
     }
 
     /** Runs the {@code --exec} command for a message unless a signal has arrived. A later signal lets the command finish. */
-    void process(Runnable command) {
-        processing.lock();
+    void runGuarded(Runnable command) {
+        commandLock.lock();
         try {
-            check();
+            throwIfRequested();
             command.run();
         } catch (MessageProgram.Failure e) {
             if (e.wasSignalled()) {
                 awaitSignal();
             }
-            check();
+            throwIfRequested();
             throw e;
         } finally {
-            processing.unlock();
+            commandLock.unlock();
         }
     }
 

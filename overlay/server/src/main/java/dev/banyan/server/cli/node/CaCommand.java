@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {AdoptCommand.class, EndorseCommand.class, BackupCommand.class, RestoreCommand.class},
         footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
 public final class CaCommand {
-    private static final String DIRECTORY = "ca";
+    private static final String DEFAULT_DIRECTORY = "ca";
 
     private final Console console;
 
@@ -60,7 +60,7 @@ public final class CaCommand {
             @Option(
                             names = "--directory",
                             paramLabel = "DIR",
-                            defaultValue = DIRECTORY,
+                            defaultValue = DEFAULT_DIRECTORY,
                             description = "The directory for the CA files (default: ${DEFAULT-VALUE}).")
                     Path directory,
             @Option(
@@ -78,7 +78,7 @@ public final class CaCommand {
         }
         console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(end));
         console.note("next, for each node: banyan ca issue NODE"
-                + (directory.equals(Path.of(DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
+                + (directory.equals(Path.of(DEFAULT_DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
     }
 
     @Command(
@@ -94,7 +94,7 @@ public final class CaCommand {
             @Option(
                             names = "--directory",
                             paramLabel = "DIR",
-                            defaultValue = DIRECTORY,
+                            defaultValue = DEFAULT_DIRECTORY,
                             description = "The directory of the CA (default: ${DEFAULT-VALUE}).")
                     Path directory,
             @Option(

@@ -50,7 +50,7 @@ public final class LeaveCommand implements Runnable {
         while (client.isReachable()) {
             if (System.nanoTime() - startNanos >= timeout.toNanos()) {
                 throw new CommandFailedException("the node at " + client.address() + " is still running after "
-                        + Durations.text(timeout) + " (--timeout); it may still be leaving, so check its log");
+                        + Durations.format(timeout) + " (--timeout); it may still be leaving, so check its log");
             }
             Waiting.pause(POLL_INTERVAL);
         }

@@ -7,11 +7,11 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.LeaveOnSignal;
 import dev.banyan.server.cli.LogLevel;
-import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.identity.IdentityReset;
 import dev.banyan.server.cli.identity.JoinCommand;
@@ -56,16 +56,17 @@ import picocli.CommandLine.Option;
             "# Validate a configuration without starting the node",
             "banyan node --config /etc/banyan/node.conf --check"
         })
-public final class NodeCommand implements Runnable, OwnLogging {
+public final class NodeCommand implements Runnable, CustomLogLevels {
     /** After a signal during startup, how long the node may take to finish starting, so that it can leave gracefully. */
-    private static final Duration START_TIME = Duration.ofSeconds(10);
+    private static final Duration START_GRACE = Duration.ofSeconds(10);
 
     private final Console console;
     private final NodeRunner runner;
     private final Signals signals;
-    private final Executor afterStartTime;
+    private final Executor afterStartGrace;
     private final CompletableFuture<String> signal = new CompletableFuture<>();
-    private final StartReport report = new StartReport(System.getenv(), Systemd::send, System::nanoTime);
+    private final ReadinessNotifier report =
+            new ReadinessNotifier(System.getenv(), Systemd::notifyState, System::nanoTime);
     private volatile boolean starting;
     private boolean usesConfiguredLogLevel;
 
@@ -75,7 +76,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
             description =
                     "The configuration file. Relative paths in it are resolved against the working"
                             + " directory (default: the file that 'banyan init' or 'banyan join' has written). If it does not exist and BANYAN_JOIN_TOKEN is set, the node joins first.")
-    private Path config = NodeOptions.installed();
+    private Path config = NodeOptions.installedFile();
 
     @Option(
             names = "--set",
@@ -105,15 +106,15 @@ public final class NodeCommand implements Runnable, OwnLogging {
                 console,
                 new StandaloneRunner(),
                 new JvmSignals(),
-                CompletableFuture.delayedExecutor(START_TIME.toSeconds(), TimeUnit.SECONDS));
+                CompletableFuture.delayedExecutor(START_GRACE.toSeconds(), TimeUnit.SECONDS));
     }
 
-    /** @param afterStartTime runs a task after {@link #START_TIME} */
-    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor afterStartTime) {
+    /** @param afterStartGrace runs a task after {@link #START_GRACE} */
+    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor afterStartGrace) {
         this.console = console;
         this.runner = runner;
         this.signals = signals;
-        this.afterStartTime = afterStartTime;
+        this.afterStartGrace = afterStartGrace;
     }
 
     /** Logs at info until the configuration has been read. */
@@ -155,14 +156,14 @@ public final class NodeCommand implements Runnable, OwnLogging {
         return all;
     }
 
-    private final class OwnProcess implements NodeProcess {
+    private final class ReloadCallbacks implements NodeProcess {
         @Override
-        public OverlaySettings settings() {
+        public OverlaySettings readSettings() {
             return runner.load(config, allOverrides());
         }
 
         @Override
-        public void logLevel(String level) {
+        public void setLogLevel(String level) {
             LogLevel.named(level).ifPresent(LogLevel::applyToNode);
         }
     }
@@ -172,7 +173,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
         try (Watchdog watchdog = new Watchdog(System.getenv())) {
             runNode(watchdog);
         } catch (RuntimeException e) {
-            report.failed(e);
+            report.reportFailure(e);
             throw e;
         }
     }
@@ -180,9 +181,9 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private void runNode(Watchdog watchdog) {
         if (!check
                 && Files.notExists(config)
-                && !Objects.requireNonNullElse(System.getenv(JoinToken.VARIABLE), "")
+                && !Objects.requireNonNullElse(System.getenv(JoinToken.ENVIRONMENT_VARIABLE), "")
                         .isBlank()) {
-            JoinCommand.createFromEnvironment(console, config, overrides);
+            JoinCommand.joinFromEnvironment(console, config, overrides);
         }
         OverlaySettings settings = runner.load(config, allOverrides());
         if (check) {
@@ -190,13 +191,13 @@ public final class NodeCommand implements Runnable, OwnLogging {
             console.print(config + ": ok");
             return;
         }
-        NodeProcess process = new OwnProcess();
+        NodeProcess process = new ReloadCallbacks();
         if (usesConfiguredLogLevel) {
-            process.logLevel(settings.config().getString("banyan.log-level"));
+            process.setLogLevel(settings.config().getString("banyan.log-level"));
         }
         // Handle signals before starting, because other nodes may depend on this one before startup completes.
         starting = true;
-        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::leave));
+        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::onSignal));
         NodeRunner.Running node = startNode(settings, process);
         starting = false;
         watchdog.watch(node::eventLoops);
@@ -204,9 +205,9 @@ public final class NodeCommand implements Runnable, OwnLogging {
         awaitEnd(node);
     }
 
-    private void leave(String signalName) {
+    private void onSignal(String signalName) {
         signal.complete(signalName);
-        afterStartTime.execute(() -> {
+        afterStartGrace.execute(() -> {
             if (starting) {
                 signals.halt(ExitCode.ofSignal(signalName));
             }
@@ -224,7 +225,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
-        var unused = signal.thenRun(() -> close(node, ended)); // close() reports failures through ended
+        var unused = signal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
         try {
             report.awaitReady(node, ended);
         } catch (CommandFailedException e) {
@@ -245,7 +246,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     }
 
     /** Runs on the signal's thread, so a failure must be passed to the main thread. */
-    private static void close(NodeRunner.Running node, CompletableFuture<Done> ended) {
+    private static void closeOnSignal(NodeRunner.Running node, CompletableFuture<Done> ended) {
         try {
             node.close();
         } catch (RuntimeException e) {

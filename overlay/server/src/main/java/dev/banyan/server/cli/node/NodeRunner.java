@@ -41,7 +41,7 @@ interface NodeRunner {
         String summary();
 
         /** Returns why the node fails its health check; empty if it passes. Blocks. */
-        Optional<String> obstacle();
+        Optional<String> healthProblem();
 
         /** Returns the event loops without which the node does not work. Does not block. */
         List<Executor> eventLoops();

@@ -40,11 +40,11 @@ public final class ReloadCommand implements Runnable {
             return;
         }
         report.changed()
-                .forEach(change -> console.print("applied: " + change.setting() + " = " + shown(change.to())
+                .forEach(change -> console.print("applied: " + change.setting() + " = " + formatValue(change.to())
                         + oldValueNote(change.from(), "was ")));
         report.needRestart()
-                .forEach(change -> console.print("restart required: " + change.setting() + " = " + shown(change.to())
-                        + oldValueNote(change.from(), "currently ")));
+                .forEach(change -> console.print("restart required: " + change.setting() + " = "
+                        + formatValue(change.to()) + oldValueNote(change.from(), "currently ")));
         if (report.changed().isEmpty() && report.needRestart().isEmpty()) {
             console.print("no settings changed");
         }
@@ -53,11 +53,11 @@ public final class ReloadCommand implements Runnable {
         }
     }
 
-    private static String shown(@Nullable String value) {
+    private static String formatValue(@Nullable String value) {
         return value == null ? "unset" : value.isEmpty() ? "\"\"" : value;
     }
 
     private static String oldValueNote(@Nullable String value, String label) {
-        return value == null ? "" : " (" + label + shown(value) + ")";
+        return value == null ? "" : " (" + label + formatValue(value) + ")";
     }
 }

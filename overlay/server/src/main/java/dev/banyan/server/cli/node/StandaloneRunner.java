@@ -42,8 +42,8 @@ final class StandaloneRunner implements NodeRunner {
             }
 
             @Override
-            public Optional<String> obstacle() {
-                return node.obstacle();
+            public Optional<String> healthProblem() {
+                return node.healthProblem();
             }
 
             @Override

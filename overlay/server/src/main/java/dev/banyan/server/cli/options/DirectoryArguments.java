@@ -48,7 +48,7 @@ public final class DirectoryArguments {
     private @Nullable Integer keepVersions;
 
     /** Throws {@link UsageException} if a directory has a generic name, such as {@code dist}, that many projects use. */
-    public void requireDistinctName(Path path) {
+    public void refuseGenericName(Path path) {
         String name = String.valueOf(path.getFileName());
         if (BUILD_DIRECTORIES.contains(name) && Files.isDirectory(path)) {
             throw new UsageException("any project can have a directory " + name
@@ -61,7 +61,7 @@ public final class DirectoryArguments {
         return withOwners;
     }
 
-    public boolean namesExecutables() {
+    public boolean hasExecutablePatterns() {
         return !executable.isEmpty();
     }
 

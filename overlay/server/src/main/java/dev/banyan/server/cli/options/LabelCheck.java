@@ -21,7 +21,7 @@ public final class LabelCheck {
      * Checks a selector that the node stores and evaluates later. Only {@code !=} is checked for typos, which would select too many members. A
      * remote client is not warned of unknown labels, because it may not see all members.
      */
-    public static void beforeRecording(Selector selector, Console console, AdminClient client) {
+    public static void checkBeforeStoring(Selector selector, Console console, AdminClient client) {
         boolean checksSpelling = !client.isRemote() && selector.toString().contains("!=");
         if (!checksSpelling && !selector.labelNames().contains(SITE)) {
             return;

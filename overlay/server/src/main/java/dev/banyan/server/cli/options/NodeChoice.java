@@ -27,7 +27,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             return false;
         }
         try {
-            Path state = Path.of(NodeConfig.glance(config).getString("banyan.state-directory"));
+            Path state = Path.of(NodeConfig.readQuickly(config).getString("banyan.state-directory"));
             String[] files = state.toFile().list();
             return files != null && files.length > 0;
         } catch (ConfigException e) {
@@ -36,14 +36,14 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     }
 
     /** Returns the remote node; empty for the local one. */
-    Optional<RemoteNode> remote(Console console) {
+    Optional<RemoteNode> chooseRemote(Console console) {
         String text = environment.get(AccessToken.VARIABLE);
         if (text == null && !StoredLogin.existsIn(environment)) {
             return Optional.empty();
         }
         boolean isGiven = text != null && !text.isBlank();
         if ((text != null && AccessToken.resembles(text)) || !hasLocalNode()) {
-            return Optional.of(configured(console));
+            return Optional.of(nodeOfToken(console));
         }
         if (text != null) {
             console.note("banyan: using the node on this machine, because " + AccessToken.VARIABLE
@@ -56,11 +56,11 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     }
 
     /** Returns the node that {@code BANYAN_TOKEN} or else the stored login names, whether or not there is a local node. */
-    public RemoteNode configured(Console console) {
+    public RemoteNode nodeOfToken(Console console) {
         String text = environment.get(AccessToken.VARIABLE);
         if (text == null && StoredLogin.existsIn(environment)) {
             return new RemoteNode(
-                    StoredLogin.in(environment).read(), "the token that 'banyan login' has stored", console);
+                    StoredLogin.locate(environment).read(), "the token that 'banyan login' has stored", console);
         }
         if (text == null) {
             throw CommandFailedException.usage(
@@ -70,11 +70,11 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             throw CommandFailedException.usage(
                     AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it");
         }
-        return new RemoteNode(RemoteNode.parse(text, TOKEN_SOURCE), TOKEN_SOURCE, console);
+        return new RemoteNode(RemoteNode.parseToken(text, TOKEN_SOURCE), TOKEN_SOURCE, console);
     }
 
     /** Throws a usage error if the user has an access token but no local node, which {@code command} needs. */
-    void requireNoRemoteUser(String command) {
+    void refuseTokenOnlyUser(String command) {
         String text = environment.get(AccessToken.VARIABLE);
         boolean hasToken = (text != null && AccessToken.resembles(text)) || StoredLogin.existsIn(environment);
         if (hasToken && !hasLocalNode()) {

@@ -65,18 +65,18 @@ public final class NodeOptions {
     }
 
     /** The configuration file of the installation's node, which need not exist yet. */
-    public static Path installed() {
+    public static Path installedFile() {
         String configured = System.getProperty("banyan.node");
         return configured != null
                 ? Path.of(configured)
                 : Path.of(System.getProperty("banyan.home", ""), "conf", "node.conf");
     }
 
-    /** Whether a path names the {@linkplain #installed installation's configuration file}. */
-    public static boolean isInstalled(Path file) {
+    /** Whether a path names the {@linkplain #installedFile installation's configuration file}. */
+    public static boolean isInstalledFile(Path file) {
         return file.toAbsolutePath()
                 .normalize()
-                .equals(installed().toAbsolutePath().normalize());
+                .equals(installedFile().toAbsolutePath().normalize());
     }
 
     public Path file() {
@@ -84,7 +84,7 @@ public final class NodeOptions {
     }
 
     /** Selects the file that {@code --directory} implies. */
-    public void select(Path file) {
+    public void selectFile(Path file) {
         if (!isDefault()) {
             throw CommandFailedException.usage("pass either --directory or --node");
         }
@@ -106,10 +106,10 @@ public final class NodeOptions {
         return !isDefault() || !overrides.isEmpty();
     }
 
-    /** Returns the configuration file to set up, which need not exist. Selects {@link #installed} instead of the example in a checkout. */
+    /** Returns the configuration file to set up, which need not exist. Selects {@link #installedFile} instead of the example in a checkout. */
     public Path fileToSetUp() {
         if (config.equals(Path.of("conf/node-1.conf"))) {
-            config = installed();
+            config = installedFile();
         }
         if (!overrides.isEmpty() && Files.notExists(config)) {
             throw CommandFailedException.usage(
@@ -120,8 +120,8 @@ public final class NodeOptions {
 
     /** Returns the node's state directory, without validating other settings. */
     public Path stateDirectory() {
-        explainMissingNode();
-        String directory = unvalidated().getString("banyan.state-directory");
+        checkMissingConfig();
+        String directory = unvalidatedConfig().getString("banyan.state-directory");
         if (directory.isEmpty()) {
             throw new ConfigException.Generic(config + ": banyan.state-directory is not set; set it");
         }
@@ -129,12 +129,12 @@ public final class NodeOptions {
     }
 
     /** Returns the configuration. Without overrides, this avoids the cost of loading the complete settings. */
-    private Config unvalidated() {
-        return overrides.isEmpty() ? NodeConfig.glance(config) : settings().config();
+    private Config unvalidatedConfig() {
+        return overrides.isEmpty() ? NodeConfig.readQuickly(config) : settings().config();
     }
 
     /** Returns these options, each preceded by a space, for use in a suggested command. */
-    public String typed() {
+    public String asArguments() {
         StringBuilder typed = new StringBuilder();
         if (!isDefault() || (overridesToken && overrides.isEmpty())) {
             typed.append(" --node ").append(ShellWord.of(config));
@@ -157,14 +157,14 @@ public final class NodeOptions {
     }
 
     /** Returns the node's download cache, if it has one. */
-    public Optional<ContentCache> store() {
+    public Optional<ContentCache> contentCache() {
         OriginSettings settings = originSettings();
         return settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));
     }
 
     /** Returns the cache directory of a node that has a state directory, without validating other settings. */
     public Path cacheDirectory() {
-        Section banyan = Section.at(unvalidated(), "banyan");
+        Section banyan = Section.at(unvalidatedConfig(), "banyan");
         return OriginSettings.directory(banyan.section("origin"), banyan.optionalPath("state-directory"))
                 .orElseThrow();
     }
@@ -187,7 +187,7 @@ public final class NodeOptions {
             boolean isExplicit = isExplicit();
             overridesToken = isExplicit && console.environment().containsKey(AccessToken.VARIABLE);
             Optional<RemoteNode> remote =
-                    isExplicit ? Optional.empty() : new NodeChoice(config, console.environment()).remote(console);
+                    isExplicit ? Optional.empty() : new NodeChoice(config, console.environment()).chooseRemote(console);
             chosen = remote.isPresent() ? remote.get().client() : localClient();
         }
         return chosen;
@@ -200,20 +200,20 @@ public final class NodeOptions {
 
     /** Returns a client for the local node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
     public AdminClient client() {
-        requireNoRemoteUser();
+        refuseTokenOnlyUser();
         return localClient();
     }
 
     /** If the configuration file is missing and the user has only an access token, throws a usage error: the command needs a local node. */
-    public void explainMissingNode() {
+    public void checkMissingConfig() {
         if (Files.notExists(config)) {
-            requireNoRemoteUser();
+            refuseTokenOnlyUser();
         }
     }
 
-    private void requireNoRemoteUser() {
+    private void refuseTokenOnlyUser() {
         if (spec != null && !isExplicit()) {
-            new NodeChoice(config, System.getenv()).requireNoRemoteUser(spec.qualifiedName());
+            new NodeChoice(config, System.getenv()).refuseTokenOnlyUser(spec.qualifiedName());
         }
     }
 

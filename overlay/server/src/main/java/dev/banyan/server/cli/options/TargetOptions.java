@@ -74,7 +74,7 @@ public final class TargetOptions {
         }
     }
 
-    /** As {@link #others(Console, AdminClient)}, but the recipients may include the node itself. */
+    /** As {@link #otherMembers(Console, AdminClient)}, but the recipients may include the node itself. */
     public List<String> members(Console console, AdminClient client) {
         return choose(to(), console, client, true);
     }
@@ -85,23 +85,23 @@ public final class TargetOptions {
      *
      * @throws CommandFailedException if no member matches
      */
-    public List<String> others(Console console, AdminClient client) {
-        return others(to(), console, client);
+    public List<String> otherMembers(Console console, AdminClient client) {
+        return otherMembers(to(), console, client);
     }
 
     /**
-     * As {@link #others(Console, AdminClient)}, but returns the criteria instead of the matching names, so that the node also counts the
+     * As {@link #otherMembers(Console, AdminClient)}, but returns the criteria instead of the matching names, so that the node also counts the
      * matching members that are down.
      *
      * @param withSelf whether the request includes the node itself
      */
-    public List<String> selection(Console console, AdminClient client, boolean withSelf) {
+    public List<String> criteria(Console console, AdminClient client, boolean withSelf) {
         var unused = choose(to(), console, client, withSelf);
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 
-    /** As {@link #others(Console, AdminClient)}, for a command that interprets some values of {@code --to} itself. */
-    public List<String> others(List<String> listed, Console console, AdminClient client) {
+    /** As {@link #otherMembers(Console, AdminClient)}, for a command that interprets some values of {@code --to} itself. */
+    public List<String> otherMembers(List<String> listed, Console console, AdminClient client) {
         return choose(listed, console, client, false);
     }
 
@@ -123,7 +123,7 @@ public final class TargetOptions {
                     + ShellWord.of(String.join(",", labels)));
         }
         selector.ifPresent(
-                conditions -> checkSelection(conditions, listed, members, known, console, client.isRemote()));
+                conditions -> checkNamesAndLabels(conditions, listed, members, known, console, client.isRemote()));
         List<String> chosen;
         try {
             chosen = new ArrayList<>(
@@ -144,7 +144,7 @@ public final class TargetOptions {
         return chosen;
     }
 
-    private static void checkSelection(
+    private static void checkNamesAndLabels(
             Selector selector,
             List<String> listed,
             List<MemberLine> members,

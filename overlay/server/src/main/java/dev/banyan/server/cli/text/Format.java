@@ -52,13 +52,13 @@ public final class Format {
         return decimal(seconds, 1) + " s";
     }
 
-    /** Formats an age or uptime like {@link Durations#rounded}, with days, as in {@code 3 d 4 h}. A negative age (clock skew) shows as zero. */
+    /** Formats an age or uptime like {@link Durations#formatRounded}, with days, as in {@code 3 d 4 h}. A negative age (clock skew) shows as zero. */
     public static String duration(Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
-            return Durations.text(Duration.ZERO);
+            return Durations.format(Duration.ZERO);
         }
         return duration.toDays() == 0
-                ? Durations.rounded(duration)
+                ? Durations.formatRounded(duration)
                 : duration.toDays() + " d " + duration.toHoursPart() + " h";
     }
 
@@ -73,7 +73,7 @@ public final class Format {
     }
 
     /** Formats progress, rounded down so that only completion shows as {@code 100 %}. A total of 0 counts as complete. */
-    public static String share(long part, long whole) {
+    public static String progress(long part, long whole) {
         return (part >= whole ? 100 : part * 100 / whole) + " %";
     }
 

@@ -23,27 +23,27 @@ public record Listing(boolean shorten) {
     }
 
     /** Returns the rows to show. */
-    public <T> List<T> shown(List<T> rows) {
+    public <T> List<T> shownRows(List<T> rows) {
         return shortens(rows.size()) ? rows.subList(0, ROWS_MAX) : rows;
     }
 
     /**
-     * Returns a line that counts the rows that {@link #shown} omits, or no line.
+     * Returns a line that counts the rows that {@link #shownRows} omits, or no line.
      *
      * @param hint how to see all rows
      */
-    public List<String> rest(int rows, String hint) {
+    public List<String> moreLine(int rows, String hint) {
         return shortens(rows) ? List.of("and " + (rows - ROWS_MAX) + " more; " + hint) : List.of();
     }
 
-    /** Lays out left-aligned rows, which must have the same number of cells, followed by {@link #rest}. */
+    /** Lays out left-aligned rows, which must have the same number of cells, followed by {@link #moreLine}. */
     public List<String> lines(List<List<String>> rows, String hint) {
         if (rows.isEmpty()) {
             return List.of();
         }
         List<String> lines =
-                new ArrayList<>(Columns.lines(Columns.left(rows.get(0).size()), shown(rows)));
-        lines.addAll(rest(rows.size(), hint));
+                new ArrayList<>(Columns.lines(Columns.left(rows.get(0).size()), shownRows(rows)));
+        lines.addAll(moreLine(rows.size(), hint));
         return lines;
     }
 

@@ -60,7 +60,7 @@ public final class Table {
                 shown.add(i);
             }
         }
-        while (widthOf(shown, Wrapping.NAME_MIN) > width) {
+        while (widthOf(shown, Wrapping.NAME_LENGTH_MIN) > width) {
             Integer leastImportant = shown.stream()
                     .max(Comparator.comparingInt(i -> columns.get(i).rank()))
                     .filter(i -> columns.get(i).rank() > 0)
@@ -72,7 +72,7 @@ public final class Table {
         }
         int nameWidth = Integer.MAX_VALUE;
         if (widthOf(shown, nameWidth) > width) {
-            nameWidth = Wrapping.NAME_MIN;
+            nameWidth = Wrapping.NAME_LENGTH_MIN;
             while (widthOf(shown, nameWidth + 1) <= width) {
                 nameWidth++;
             }
@@ -99,7 +99,7 @@ public final class Table {
         }
         for (List<String> row : rows) {
             texts.add(shown.stream()
-                    .map(i -> columns.get(i).shortenable() ? Wrapping.name(row.get(i), nameWidth) : row.get(i))
+                    .map(i -> columns.get(i).shortenable() ? Wrapping.shorten(row.get(i), nameWidth) : row.get(i))
                     .toList());
         }
         return Columns.lines(shown.stream().map(i -> columns.get(i).align()).toList(), texts);

@@ -52,7 +52,7 @@ public final class TreeDrawing {
         add(root, "", "", "");
     }
 
-    private void add(String node, String indent, String branch, String below) {
+    private void add(String node, String indent, String branch, String childIndent) {
         if (!drawn.add(node)) {
             return;
         }
@@ -63,7 +63,7 @@ public final class TreeDrawing {
             boolean last = i == next.size() - 1;
             add(
                     next.get(i),
-                    indent + below,
+                    indent + childIndent,
                     last ? glyphs.lastBranch() : glyphs.branch(),
                     last ? " ".repeat(glyphs.vertical().length()) : glyphs.vertical());
         }
@@ -108,7 +108,7 @@ public final class TreeDrawing {
         aligns.add(Align.LEFT);
         List<List<String>> cells = new ArrayList<>();
         for (Line line : rows) {
-            String label = Wrapping.name(
+            String label = Wrapping.shorten(
                     line.row().label(), treeWidth - line.branches().length());
             List<String> row = new ArrayList<>(List.of(line.branches() + label));
             row.addAll(line.row().figures().subList(0, figures));

@@ -7,7 +7,7 @@ import java.util.List;
 public final class Wrapping {
     private static final String ELLIPSIS = "~";
     /** The minimum length of a shortened name; fewer characters would not identify the name. */
-    static final int NAME_MIN = 8;
+    static final int NAME_LENGTH_MIN = 8;
 
     private Wrapping() {}
 
@@ -59,8 +59,8 @@ public final class Wrapping {
     }
 
     /** Shortens a name in the middle. More of its end is kept, since that often has a date or a number. */
-    public static String name(String name, int length) {
-        int lengthMax = Math.max(length, NAME_MIN);
+    public static String shorten(String name, int length) {
+        int lengthMax = Math.max(length, NAME_LENGTH_MIN);
         if (name.length() <= lengthMax) {
             return name;
         }

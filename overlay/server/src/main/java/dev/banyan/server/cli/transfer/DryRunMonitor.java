@@ -25,16 +25,16 @@ final class DryRunMonitor {
     }
 
     /** @throws CommandFailedException if a recipient would not receive the file */
-    void follow(AdminClient client, SendReport begun) {
-        begun.notes().forEach(note -> console.note("banyan: " + note));
+    void follow(AdminClient client, SendReport initial) {
+        initial.notes().forEach(note -> console.note("banyan: " + note));
         StallDetector stall = new StallDetector();
-        SendReport report = begun;
+        SendReport report = initial;
         while (!report.done()) {
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(POLL_INTERVAL);
-            report = client.transfers().progress(begun.id());
+            report = client.transfers().progress(initial.id());
         }
-        TransferMonitor.printNewNotes(console, begun, report);
+        TransferMonitor.printNewNotes(console, initial, report);
         if (json) {
             console.printJson(report);
         } else if (report.rehearsal() != null) {

@@ -24,9 +24,9 @@ public final class FileNames {
     }
 
     /** Returns {@code target}, or throws if writing it would replace a file whose name differs only in case or Unicode normalization. */
-    public static Path requireOwn(Path target) {
+    public static Path requireNoNameClash(Path target) {
         try {
-            Optional<Path> other = NameRules.namesake(target.toAbsolutePath().normalize());
+            Optional<Path> other = NameRules.findAlias(target.toAbsolutePath().normalize());
             if (other.isPresent()) {
                 throw new CommandFailedException(
                         "cannot write " + target + ": the file system treats it as " + other.get()

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 final class FileReception {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** The limit on the wait for admission to the cluster, which normally takes less time. */
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(30);
     /** The wait for the parent's announcements of available transfers, which arrive right after this node attaches. */
     private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
 
@@ -87,16 +87,16 @@ final class FileReception {
         awaitAdmission();
         pause(ANNOUNCEMENT_DELAY);
         TransferStatus transfer = awaitTransfer(group);
-        try (Progress progress = console.steadyProgress("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
+        try (Progress progress = console.progressOrLog("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
             TransferStatus status = transfer;
             while (status.state() != TransferStatus.State.COMPLETE) {
                 requireNotFailed(status);
-                show(status, progress);
+                showProgress(status, progress);
                 requireTimeLeft(() -> transfer.fileName() + " is still incomplete");
                 pause(POLL_INTERVAL);
                 status = find(group, transfer.id()).orElse(status);
             }
-            show(status, progress);
+            showProgress(status, progress);
             return new Result(
                     transfer.id(),
                     transfer.source(),
@@ -107,18 +107,18 @@ final class FileReception {
     }
 
     /** Updates the display. A stream shows only a byte count, because its size is unknown until it ends. */
-    private static void show(TransferStatus status, Progress progress) {
+    private static void showProgress(TransferStatus status, Progress progress) {
         if (status.growing()) {
-            progress.remark(Format.bytes(status.verifiedBytes()) + " so far");
+            progress.setRemark(Format.bytes(status.verifiedBytes()) + " so far");
         } else {
-            progress.remark("");
-            progress.total(status.fileBytes());
-            progress.reached(status.verifiedBytes());
+            progress.setRemark("");
+            progress.setTotal(status.fileBytes());
+            progress.advanceTo(status.verifiedBytes());
         }
     }
 
     private Path moveToTarget(String fileName) {
-        Path target = FileNames.requireOwn(request.directory().resolve(fileName));
+        Path target = FileNames.requireNoNameClash(request.directory().resolve(fileName));
         if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
                     + " already exists (--into); move it away and repeat the command");
@@ -139,7 +139,7 @@ final class FileReception {
 
     /** Waits until the cluster admits this node. Otherwise, the node would become the root of its own tree and wait in vain. */
     private void awaitAdmission() {
-        long deadline = System.nanoTime() + Math.min(remainingNanos(), JOIN_TIMEOUT.toNanos());
+        long deadline = System.nanoTime() + Math.min(remainingNanos(), ADMISSION_TIMEOUT.toNanos());
         while (true) {
             ClusterView view = node.cluster().toCompletableFuture().join();
             if (view.state() == ClusterView.State.MEMBER
@@ -259,7 +259,7 @@ final class FileReception {
 
     private CommandFailedException timedOut(String problem, String advice) {
         return new CommandFailedException(
-                "timed out after " + Durations.text(request.timeout()) + " (--timeout): " + problem + "; " + advice);
+                "timed out after " + Durations.format(request.timeout()) + " (--timeout): " + problem + "; " + advice);
     }
 
     private long remainingNanos() {

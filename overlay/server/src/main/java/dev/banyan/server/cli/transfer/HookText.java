@@ -15,7 +15,7 @@ final class HookText {
             default ->
                 hook.exitCode() == null
                         ? ProgramOutput.inOneLine(hook.output())
-                        : ProgramOutput.after("exit code " + hook.exitCode(), hook.output());
+                        : ProgramOutput.appendTo("exit code " + hook.exitCode(), hook.output());
         };
     }
 }

@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "banyan receive main --into . --seed 127.0.0.1:7351 --file app.tar"
         })
 public final class ReceiveCommand implements Runnable {
-    private static final int SUFFIX_BOUND = 0x10000;
+    private static final int NAME_SUFFIX_BOUND = 0x10000;
 
     private final Console console;
     private final Function<OverlaySettings, Overlay> starter;
@@ -140,18 +140,18 @@ public final class ReceiveCommand implements Runnable {
             throw new UsageException(
                     "give either --seed=HOST:PORT to join as a core node, or --edge-seed=HOST:PORT to join as an edge node");
         }
-        Path directory = directory();
+        Path directory = createTarget();
         // Nodes may leave during the wait, and Pekko warns of each one that it cannot reach.
-        LogLevel.expectWarningsOf("org.apache.pekko");
+        LogLevel.suppressWarningsOf("org.apache.pekko");
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, signal::complete));
-        Path staging = staging(directory);
+        Path staging = createStaging(directory);
         FileReception.Result result;
         try {
             result = receive(settings(staging), staging, directory);
         } catch (OverlayException e) {
             throw new CommandFailedException(e);
         } finally {
-            remove(staging);
+            removeStaging(staging);
         }
         console.printResult(json, result, () -> List.of(result.path()));
     }
@@ -167,7 +167,7 @@ public final class ReceiveCommand implements Runnable {
         }
     }
 
-    private Path directory() {
+    private Path createTarget() {
         Path directory = into.toAbsolutePath().normalize();
         try {
             AtomicFile.at(directory).createDirectories();
@@ -181,7 +181,7 @@ public final class ReceiveCommand implements Runnable {
     }
 
     /** Creates the staging directory inside the target directory, so that the file can be moved atomically. */
-    private static Path staging(Path directory) {
+    private static Path createStaging(Path directory) {
         try {
             return Scratch.createStagingDirectory(directory, ".banyan-receive-");
         } catch (IOException e) {
@@ -189,7 +189,7 @@ public final class ReceiveCommand implements Runnable {
         }
     }
 
-    private void remove(Path staging) {
+    private void removeStaging(Path staging) {
         try {
             RecursiveDelete.delete(staging);
         } catch (IOException e) {
@@ -215,7 +215,7 @@ public final class ReceiveCommand implements Runnable {
     }
 
     private static String generatedName() {
-        int suffix = ThreadLocalRandom.current().nextInt(SUFFIX_BOUND);
+        int suffix = ThreadLocalRandom.current().nextInt(NAME_SUFFIX_BOUND);
         return "receive-" + ProcessHandle.current().pid() + "-" + Integer.toHexString(suffix);
     }
 }

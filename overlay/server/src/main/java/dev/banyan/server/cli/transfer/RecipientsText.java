@@ -19,22 +19,22 @@ final class RecipientsText {
     private RecipientsText() {}
 
     /** @param width the maximum line length */
-    static List<String> of(TransferMembers found, int width, Listing listing) {
-        TransferReport transfer = found.transfer();
+    static List<String> of(TransferMembers report, int width, Listing listing) {
+        TransferReport transfer = report.transfer();
         List<String> lines = new ArrayList<>(Wrapping.lines(
                 transfer.fileName() + ", " + TransferTable.size(transfer) + ", from " + transfer.source() + ": "
                         + stateAndDetail(transfer) + verifiedCount(transfer),
                 width,
                 2));
-        CrossSiteText.of(found.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
+        CrossSiteText.of(report.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
         SavingsText.of(transfer.savings()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
-        BottleneckReport.Finding bottleneck = found.bottleneck();
+        BottleneckReport.Finding bottleneck = report.bottleneck();
         if (bottleneck != null) {
             String slowest = transfer.receivers() == null ? "" : "slowest: " + bottleneck.member() + "; ";
             lines.addAll(Wrapping.lines("  " + slowest + "bottleneck: " + bottleneck.description(), width, 4));
         }
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
-        List<Member> members = new ArrayList<>(found.members());
+        List<Member> members = new ArrayList<>(report.members());
         if (listing.shortens(members.size())) {
             lines.add("  "
                     + Listing.tally(members.stream().map(RecipientsText::state).toList()));
@@ -46,9 +46,10 @@ final class RecipientsText {
             members.sort(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
                     .thenComparing(Member::member));
         }
-        listing.shown(members).forEach(m -> table.row(List.of(m.member(), state(m), progress(m, transfer), detail(m))));
+        listing.shownRows(members)
+                .forEach(m -> table.row(List.of(m.member(), state(m), progress(m, transfer), detail(m))));
         table.lines(width).forEach(line -> lines.add("  " + line));
-        listing.rest(members.size(), "use --all").forEach(line -> lines.add("  " + line));
+        listing.moreLine(members.size(), "use --all").forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
             lines.addAll(Wrapping.lines(
                     "only " + transfer.source() + " knows the progress of the other recipients; run this command there",
@@ -107,6 +108,6 @@ final class RecipientsText {
         }
         return transfer.growing()
                 ? Format.bytes(member.verifiedBytes())
-                : Format.share(member.verifiedBytes(), transfer.fileBytes());
+                : Format.progress(member.verifiedBytes(), transfer.fileBytes());
     }
 }

@@ -10,5 +10,5 @@ import picocli.CommandLine.Command;
             "'banyan send' creates a release of a directory, and 'banyan rollback' returns to an earlier one."
         },
         footer = {"banyan release list"},
-        subcommands = ReleasesCommand.class)
+        subcommands = ReleaseListCommand.class)
 public final class ReleaseCommand {}

@@ -101,7 +101,7 @@ public final class RollbackCommand implements Runnable {
         wait = wait.unlessDetached(waiting, spec);
         String name = deployment.name(typedName);
         AdminClient client = node.localOrRemoteClient(console);
-        client.waitAtMost(waiting.limit());
+        client.setWaitLimit(waiting.limit());
         if (deployment.appliesTo(client, name, targets)) {
             if (!wait.isAll() && !wait.isNone()) {
                 console.note("banyan: " + name + " is a deployment, so --wait " + wait.members()
@@ -112,12 +112,12 @@ public final class RollbackCommand implements Runnable {
                     .follow(
                             deployments,
                             deployment.start(deployments, name, Optional.ofNullable(version), targets.where()),
-                            wait.isNone() ? Optional.of(Duration.ZERO) : client.remaining(waiting.limit()));
+                            wait.isNone() ? Optional.of(Duration.ZERO) : client.remainingWait(waiting.limit()));
             return;
         }
-        SendOptions options = new SendOptions(0, targets.selection(console, client, true));
+        SendOptions options = new SendOptions(0, targets.criteria(console, client, true));
         new TransferMonitor(console, signals, node, wait, json)
-                .within(waiting.limit())
+                .withTimeout(waiting.limit())
                 .follow(
                         client,
                         client.transfers()

@@ -160,19 +160,20 @@ public final class SendCommand implements Runnable {
     public void run() {
         wait = wait.unlessDetached(waiting, spec);
         AdminClient client = node.localOrRemoteClient(console);
-        client.waitAtMost(waiting.limit());
-        SendReport begun = begin(client);
+        client.setWaitLimit(waiting.limit());
+        SendReport begun = startTransfer(client);
         if (dryRun) {
             new DryRunMonitor(console, json).follow(client, begun);
             return;
         }
         new TransferMonitor(console, signals, node, wait, json)
-                .within(client.remaining(waiting.limit()))
-                .advising("send it again when they return, or add --allow-unreachable to ignore members that are down")
+                .withTimeout(client.remainingWait(waiting.limit()))
+                .withAdvice(
+                        "send it again when they return, or add --allow-unreachable to ignore members that are down")
                 .follow(client, begun);
     }
 
-    private SendReport begin(AdminClient client) {
+    private SendReport startTransfer(AdminClient client) {
         if (file.toString().isEmpty()) {
             throw new UsageException("FILE is an empty string; is a variable unset? Use . for the working directory");
         }
@@ -184,7 +185,7 @@ public final class SendCommand implements Runnable {
         if (!piped) {
             requireNoUrl();
             if (name == null) {
-                directories.requireDistinctName(file.toAbsolutePath().normalize());
+                directories.refuseGenericName(file.toAbsolutePath().normalize());
             }
             if (mode != null) {
                 throw new UsageException("--mode applies only to stdin; a file keeps its own mode");
@@ -201,7 +202,7 @@ public final class SendCommand implements Runnable {
         if (dryRun) {
             throw new UsageException("--dry-run cannot be used with stdin");
         }
-        if (directories.namesExecutables()) {
+        if (directories.hasExecutablePatterns()) {
             throw new UsageException("--executable cannot be used with stdin");
         }
         if (mode != null && !mode.matches("0?[0-7]{3}")) {
@@ -229,7 +230,7 @@ public final class SendCommand implements Runnable {
         DirectoryOptions directory = directories.options();
         return new SendOptions(
                 limit == null ? 0 : limit.bitsPerSecond(),
-                targets.selection(console, client, false),
+                targets.criteria(console, client, false),
                 directory,
                 dryRun,
                 allowed,
@@ -249,7 +250,7 @@ public final class SendCommand implements Runnable {
             throw new CommandFailedException(shown + " is a URL, not a file; use 'banyan get' or"
                     + " 'banyan preload', or pipe it: "
                     + "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL") + " | banyan send - --name "
-                    + ShellWord.of(last == null ? "NAME" : last) + node.typed());
+                    + ShellWord.of(last == null ? "NAME" : last) + node.asArguments());
         }
     }
 }

@@ -11,17 +11,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects a stalled transfer and names the recipients that it is waiting for. Not thread-safe. */
 final class StallDetector {
-    private static final Duration FIRST_WARNING = Duration.ofSeconds(5);
+    private static final Duration FIRST_WARNING_AFTER = Duration.ofSeconds(5);
     private static final int NAMES_MAX = 5;
 
     private @Nullable Snapshot last;
-    private long progressNanos;
-    private long warnAfterNanos = FIRST_WARNING.toNanos();
+    private long lastProgressNanos;
+    private long warnAfterNanos = FIRST_WARNING_AFTER.toNanos();
 
     private record Snapshot(int members, int verified, int failed, long verifiedBytes, int succeeded) {
         static Snapshot of(SendReport report) {
             return new Snapshot(
-                    report.members(), report.verified(), report.failed(), report.verifiedBytes(), report.succeeded());
+                    report.members(),
+                    report.verified(),
+                    report.failed(),
+                    report.verifiedBytes(),
+                    report.succeededCount());
         }
     }
 
@@ -35,11 +39,11 @@ final class StallDetector {
         Snapshot snapshot = Snapshot.of(report);
         if (!snapshot.equals(last)) {
             last = snapshot;
-            progressNanos = nowNanos;
-            warnAfterNanos = FIRST_WARNING.toNanos();
+            lastProgressNanos = nowNanos;
+            warnAfterNanos = FIRST_WARNING_AFTER.toNanos();
             return Optional.empty();
         }
-        long stalledNanos = nowNanos - progressNanos;
+        long stalledNanos = nowNanos - lastProgressNanos;
         if (stalledNanos < warnAfterNanos) {
             return Optional.empty();
         }
@@ -62,7 +66,7 @@ final class StallDetector {
         return "waiting for "
                 + report.unfinished().stream()
                         .limit(NAMES_MAX)
-                        .map(u -> u.member() + " (" + Format.share(u.verifiedBytes(), report.fileBytes()) + ")")
+                        .map(u -> u.member() + " (" + Format.progress(u.verifiedBytes(), report.fileBytes()) + ")")
                         .collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " more" : "");
     }

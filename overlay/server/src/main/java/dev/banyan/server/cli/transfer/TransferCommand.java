@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan transfer list", "banyan transfer status node-1/1700000000000/3"})
 public final class TransferCommand {
-    private static final String ID = "The transfer ID, as listed by 'banyan transfer list'.";
+    private static final String ID_DESCRIPTION = "The transfer ID, as listed by 'banyan transfer list'.";
 
     private final Console console;
 
@@ -81,7 +81,8 @@ public final class TransferCommand {
             },
             footer = {"banyan transfer status node-1/1700000000000/3"})
     void status(
-            @Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID) String id,
+            @Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID_DESCRIPTION)
+                    String id,
             @Option(
                             names = "--all",
                             description =
@@ -89,9 +90,9 @@ public final class TransferCommand {
                     boolean all,
             @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
         TransferMembers found = client().recipients(id);
-        TransferMembers report = found.with(
+        TransferMembers report = found.withDiagnostics(
                 found.crossSite() == null ? null : client().links(id).crossSite(),
-                isRunning(found) ? bottleneck(id) : null);
+                isRunning(found) ? measureBottleneck(id) : null);
         console.printResult(
                 json,
                 report,
@@ -104,7 +105,7 @@ public final class TransferCommand {
                 || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
     }
 
-    private BottleneckReport.@Nullable Finding bottleneck(String id) {
+    private BottleneckReport.@Nullable Finding measureBottleneck(String id) {
         try {
             return client().bottleneck(id).bottleneck();
         } catch (CommandFailedException unavailable) {
@@ -125,7 +126,11 @@ public final class TransferCommand {
                 "banyan transfer limit node-1/1700000000000/3 none"
             })
     void limit(
-            @Parameters(index = "0", paramLabel = "ID", converter = TransferIdConverter.class, description = ID)
+            @Parameters(
+                            index = "0",
+                            paramLabel = "ID",
+                            converter = TransferIdConverter.class,
+                            description = ID_DESCRIPTION)
                     String id,
             @Parameters(
                             index = "1",
@@ -134,7 +139,7 @@ public final class TransferCommand {
                             description =
                                     "Bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes the limit.")
                     BitRate rate) {
-        client().limit(id, rate);
+        client().setLimit(id, rate);
         console.print(id + ": " + (rate.bitsPerSecond() == 0 ? "no limit" : "limited to " + rate + " per node"));
     }
 
@@ -145,7 +150,9 @@ public final class TransferCommand {
                 "Members delete their partial copies. Run this on the source of the transfer."
             },
             footer = {"banyan transfer cancel node-1/1700000000000/3"})
-    void cancel(@Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID) String id) {
+    void cancel(
+            @Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID_DESCRIPTION)
+                    String id) {
         SendReport report = client().cancel(id);
         String had = report.verified() == 0
                 ? ""

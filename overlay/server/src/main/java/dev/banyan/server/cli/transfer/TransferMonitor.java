@@ -31,38 +31,38 @@ public final class TransferMonitor {
     /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
     private static final int INLINE_BYTES_MAX = 32 << 10;
 
-    private static final int FAILURES_MAX = 5;
+    private static final int LISTED_FAILURES_MAX = 5;
 
     /** The outcomes of recipients that are down or have left, and may still come back. */
-    private static final List<String> AWAY = List.of("GONE", "LEFT");
+    private static final List<String> ABSENT_OUTCOMES = List.of("GONE", "LEFT");
 
     private final Console console;
     private final Signals signals;
     private final NodeOptions node;
-    private final WaitTarget wait;
+    private final WaitTarget waitTarget;
     private final boolean json;
-    private Optional<Duration> limit = Optional.empty();
-    private String advice = "; members that return within the source's banyan.bulk.keep still receive it";
+    private Optional<Duration> waitTimeout = Optional.empty();
+    private String unreachableAdvice = "; members that return within the source's banyan.bulk.keep still receive it";
 
-    public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
+    public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget waitTarget, boolean json) {
 
         this.console = console;
         this.signals = signals;
         this.node = node;
-        this.wait = wait;
+        this.waitTarget = waitTarget;
 
         this.json = json;
     }
 
     /** Makes the monitor fail when it has waited this long for a transfer. The transfer continues. */
-    public TransferMonitor within(Optional<Duration> timeout) {
-        limit = timeout;
+    public TransferMonitor withTimeout(Optional<Duration> timeout) {
+        waitTimeout = timeout;
         return this;
     }
 
     /** Sets the advice that the error message gives if recipients are down. */
-    TransferMonitor advising(String text) {
-        advice = "; " + text;
+    TransferMonitor withAdvice(String text) {
+        unreachableAdvice = "; " + text;
         return this;
     }
 
@@ -71,50 +71,50 @@ public final class TransferMonitor {
      *
      * @throws CommandFailedException if fewer recipients succeed than required, or the time limit passes
      */
-    public void follow(AdminClient client, SendReport begun) {
-        awaitResult(client, begun, () -> watch(client, begun));
+    public void follow(AdminClient client, SendReport initial) {
+        awaitResult(client, initial, () -> watch(client, initial));
     }
 
     /** As {@link #follow(AdminClient, SendReport)}, but uses the caller's progress display and handles no signals. */
-    public void follow(AdminClient client, SendReport begun, Progress progress) {
-        awaitResult(client, begun, () -> watch(client, begun, progress));
+    public void follow(AdminClient client, SendReport initial, Progress progress) {
+        awaitResult(client, initial, () -> watch(client, initial, progress));
     }
 
-    private void awaitResult(AdminClient client, SendReport begun, Supplier<SendReport> watcher) {
-        if (begun.rollbackVersion() != null) {
-            String line = begun.fileName() + ": rolling back to version " + shortVersion(begun);
-            if (json || wait.isNone()) {
+    private void awaitResult(AdminClient client, SendReport initial, Supplier<SendReport> watcher) {
+        if (initial.rollbackVersion() != null) {
+            String line = initial.fileName() + ": rolling back to version " + shortVersion(initial);
+            if (json || waitTarget.isNone()) {
                 console.note("banyan: " + line);
             } else {
                 console.print(line);
             }
         }
-        begun.notes().forEach(note -> console.note("banyan: " + note));
-        SendReport report = wait.isNone() ? begun : withCrossSite(client, watcher.get());
-        printNewNotes(console, begun, report);
+        initial.notes().forEach(note -> console.note("banyan: " + note));
+        SendReport report = waitTarget.isNone() ? initial : withCrossSite(client, watcher.get());
+        printNewNotes(console, initial, report);
         if (json) {
             console.printJson(report);
-        } else if (wait.isNone()) {
+        } else if (waitTarget.isNone()) {
             console.print(report.id());
         } else {
             printResult(report);
         }
-        if (!wait.isNone() && !wait.isReached(report)) {
+        if (!waitTarget.isNone() && !waitTarget.isReached(report)) {
             throw new CommandFailedException("the transfer of " + report.fileName()
                     + " has not ended within --timeout, and continues; follow it with 'banyan transfer status "
-                    + report.id() + node.typed() + "'");
+                    + report.id() + node.asArguments() + "'");
         }
-        if (wait.isAll()) {
+        if (waitTarget.isAll()) {
             requireAll(report);
-        } else if (!wait.isNone()) {
-            requireSome(report);
+        } else if (!waitTarget.isNone()) {
+            requireEnough(report);
         }
     }
 
     /** Prints the notes that were added while the transfer ran. */
-    static void printNewNotes(Console console, SendReport begun, SendReport last) {
+    static void printNewNotes(Console console, SendReport initial, SendReport last) {
         last.notes().stream()
-                .filter(note -> !begun.notes().contains(note))
+                .filter(note -> !initial.notes().contains(note))
                 .forEach(note -> console.note("banyan: " + note));
     }
 
@@ -124,7 +124,7 @@ public final class TransferMonitor {
             return report;
         }
         try {
-            return report.with(client.transfers().links(report.id()).crossSite());
+            return report.withCrossSite(client.transfers().links(report.id()).crossSite());
         } catch (CommandFailedException e) {
             console.note("banyan: the traffic between sites is unknown: " + e.getMessage());
             return report;
@@ -141,17 +141,17 @@ public final class TransferMonitor {
                 + "'";
     }
 
-    private SendReport watch(AdminClient client, SendReport begun) {
-        String continues =
-                "the transfer continues; 'banyan transfer cancel " + begun.id() + node.typed() + "' stops it";
-        return Interruptible.await(signals, continues, () -> {
-            try (Progress progress = begun.rollbackVersion() != null
+    private SendReport watch(AdminClient client, SendReport initial) {
+        String interruptNote =
+                "the transfer continues; 'banyan transfer cancel " + initial.id() + node.asArguments() + "' stops it";
+        return Interruptible.await(signals, interruptNote, () -> {
+            try (Progress progress = initial.rollbackVersion() != null
                     ? bytes -> {}
-                    : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
+                    : console.progressOrLog("sending", initial.fileBytes(), "per recipient")) {
                 // The transfer of piped input has been running since its first bytes were read.
-                progress.ranFor(Duration.ofMillis(Math.round(begun.seconds() * 1000)));
+                progress.setPriorElapsed(Duration.ofMillis(Math.round(initial.seconds() * 1000)));
                 try {
-                    return watch(client, begun, progress);
+                    return watch(client, initial, progress);
                 } finally {
                     // Clear the interrupt, so that closing the progress bar waits for its final redraw.
                     Thread.interrupted();
@@ -160,38 +160,39 @@ public final class TransferMonitor {
         });
     }
 
-    private SendReport watch(AdminClient client, SendReport begun, Progress progress) {
+    private SendReport watch(AdminClient client, SendReport initial, Progress progress) {
         StallDetector stall = new StallDetector();
-        SendReport report = begun;
+        SendReport report = initial;
         long shown = 0;
         long startNanos = System.nanoTime();
         long nextPollNanos = startNanos;
         while (true) {
-            progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
+            progress.setRemark(report.verified() + " of " + report.members() + " verified" + hookSummary(report));
             shown = Math.max(shown, averageBytes(report));
             // The total changes while piped input is being read.
-            progress.total(report.fileBytes());
-            progress.reached(shown);
+            progress.setTotal(report.fileBytes());
+            progress.advanceTo(shown);
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
-            if (wait.isReached(report)
-                    || limit.filter(time -> waited.compareTo(time) >= 0).isPresent()) {
+            if (waitTarget.isReached(report)
+                    || waitTimeout.filter(time -> waited.compareTo(time) >= 0).isPresent()) {
                 return report;
             }
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
                     + Math.min(POLL_INTERVAL_MAX.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
-            boolean onlyEndMatters = wait.members() >= report.members()
-                    && limit.filter(time -> time.minus(waited).compareTo(TransferClient.END_WAIT) < 0)
+            boolean onlyEndMatters = waitTarget.members() >= report.members()
+                    && waitTimeout
+                            .filter(time -> time.minus(waited).compareTo(TransferClient.LONG_POLL_WAIT) < 0)
                             .isEmpty();
-            report = client.transfers().progress(begun.id(), onlyEndMatters);
+            report = client.transfers().progress(initial.id(), onlyEndMatters);
         }
     }
 
-    private static String hooks(SendReport report) {
+    private static String hookSummary(SendReport report) {
         return report.hooks() == null
                 ? ""
-                : ", hook succeeded on " + report.hooks().worked() + " of " + report.withHook();
+                : ", hook succeeded on " + report.hooks().worked() + " of " + report.hookCount();
     }
 
     /** Returns the average progress of the recipients that have not failed. */
@@ -202,12 +203,12 @@ public final class TransferMonitor {
 
     private void printResult(SendReport report) {
         String line = report.fileName() + ": " + report.verified() + " of " + report.members() + " verified"
-                + hooks(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
-        boolean enough =
-                (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
+                + hookSummary(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
+        boolean enough = (allVerified(report) && report.succeededCount() == report.members())
+                || report.succeededCount() >= waitTarget.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report) && report.fileBytes() > INLINE_BYTES_MAX && allHadContent(report)) {
+        if (allVerified(report) && report.fileBytes() > INLINE_BYTES_MAX && allHadContent(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
         } else {
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
@@ -226,7 +227,7 @@ public final class TransferMonitor {
                         rows,
                         node.isRemote()
                                 ? "--json lists all"
-                                : "see 'banyan transfer status " + report.id() + node.typed() + " --all'")
+                                : "see 'banyan transfer status " + report.id() + node.asArguments() + " --all'")
                 .forEach(missing -> console.print("  " + missing));
     }
 
@@ -235,27 +236,27 @@ public final class TransferMonitor {
         return report.bytesSent() == 0 && report.savings().reuseBytes() >= report.members() * report.fileBytes();
     }
 
-    private static boolean complete(SendReport report) {
+    private static boolean allVerified(SendReport report) {
         return report.error() == null && report.members() > 0 && report.verified() == report.members();
     }
 
-    private void requireSome(SendReport report) {
-        if (report.succeeded() < wait.members()) {
+    private void requireEnough(SendReport report) {
+        if (report.succeededCount() < waitTarget.members()) {
             requireAll(report);
             throw new CommandFailedException(report.fileName() + " reached all recipients (" + report.verified()
-                    + "), but " + wait.members() + " were required");
+                    + "), but " + waitTarget.members() + " were required");
         }
     }
 
-    private static void requireHooks(SendReport report) {
-        if (report.succeeded() == report.members() || report.hooks() == null) {
+    private static void requireHooksSucceeded(SendReport report) {
+        if (report.succeededCount() == report.members() || report.hooks() == null) {
             return;
         }
-        List<String> where = report.hooks().failures().stream()
+        List<String> failedMembers = report.hooks().failures().stream()
                 .map(f -> f.member() + " (" + HookText.of(f.hook()) + ")")
                 .toList();
         throw new CommandFailedException("the hook for " + report.fileName() + " failed on "
-                + Format.names(where, FAILURES_MAX)
+                + Format.names(failedMembers, LISTED_FAILURES_MAX)
                 + (report.rollbackVersion() == null
                         ? rerunAdvice(report.hooks().failures())
                         : "; to run it again, use " + retryCommand(report)
@@ -280,7 +281,7 @@ public final class TransferMonitor {
                     + (node.isRemote() ? "member list" : "status") + "'");
         }
         int missing = report.members() - report.verified();
-        boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
+        boolean mayReturn = report.missing().stream().anyMatch(member -> ABSENT_OUTCOMES.contains(member.outcome()));
         if (missing > 0 && report.rollbackVersion() != null) {
             throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
                     + " of " + report.members() + " members; to repeat it, use " + retryCommand(report)
@@ -290,8 +291,8 @@ public final class TransferMonitor {
         if (missing > 0) {
             throw new CommandFailedException(report.fileName() + " is missing on " + missing + " of " + report.members()
                     + " members"
-                    + (mayReturn ? advice : ""));
+                    + (mayReturn ? unreachableAdvice : ""));
         }
-        requireHooks(report);
+        requireHooksSucceeded(report);
     }
 }

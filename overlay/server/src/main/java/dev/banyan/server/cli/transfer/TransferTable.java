@@ -21,8 +21,8 @@ final class TransferTable {
      */
     static List<String> of(List<TransferReport> transfers, int width) {
         boolean isUnlimited = width == Integer.MAX_VALUE;
-        boolean rejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
-        boolean saved = transfers.stream().anyMatch(t -> t.savings().totalBytes() > 0);
+        boolean anyRejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
+        boolean anySaved = transfers.stream().anyMatch(t -> t.savings().totalBytes() > 0);
         Table table = new Table()
                 .text("id", 0)
                 .name("file")
@@ -46,11 +46,11 @@ final class TransferTable {
                     verifiedCount(t),
                     size(t),
                     Format.bytes(t.bytesReceived()),
-                    rejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "",
+                    anyRejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "",
                     Format.bytes(t.bytesSent()),
                     t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
                     Format.bytes(t.resumedBytes()),
-                    saved ? Format.bytes(t.savings().totalBytes()) : "",
+                    anySaved ? Format.bytes(t.savings().totalBytes()) : "",
                     isUnlimited ? note(t) : ""));
         }
         List<String> lines = table.lines(width);
@@ -125,16 +125,16 @@ final class TransferTable {
         }
         TransferReport.Receivers receivers = transfer.receivers();
         if (receivers == null) {
-            return Format.share(transfer.verifiedBytes(), transfer.fileBytes());
+            return Format.progress(transfer.verifiedBytes(), transfer.fileBytes());
         }
         if (receivers.members() == 0) {
             return "-";
         }
         if (receivers.verified() == receivers.members() || transfer.fileBytes() == 0) {
-            return Format.share(receivers.verified(), receivers.members());
+            return Format.progress(receivers.verified(), receivers.members());
         }
-        long each = receivers.verifiedBytes() / receivers.members();
-        return Format.share(Math.min(each, transfer.fileBytes() - 1), transfer.fileBytes());
+        long averageBytes = receivers.verifiedBytes() / receivers.members();
+        return Format.progress(Math.min(averageBytes, transfer.fileBytes() - 1), transfer.fileBytes());
     }
 
     private static String verifiedCount(TransferReport transfer) {

@@ -40,7 +40,7 @@ public record WaitTarget(int members) {
 
     /** Returns whether the transfer is over, or enough recipients have verified the file and run their hooks. */
     boolean isReached(SendReport report) {
-        return report.done() || report.succeeded() >= members;
+        return report.done() || report.succeededCount() >= members;
     }
 
     /** Reads {@code all} or a number of members. */

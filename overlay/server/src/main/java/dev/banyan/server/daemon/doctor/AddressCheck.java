@@ -10,24 +10,27 @@ final class AddressCheck {
 
     /**
      * @param advertised the link address of the running node
-     * @param next where the node would listen if it started now
+     * @param afterRestart where the node would listen if it started now
      * @param isAbsent tests whether the given host is not an address of this machine
-     * @param isFree tests whether the given address is unbound; a node that advertises a forwarded port still binds {@code next}
+     * @param isFree tests whether the given address is unbound; a node that advertises a forwarded port still binds {@code afterRestart}
      */
     static Optional<Finding> run(
-            String advertised, ListenSettings next, Predicate<String> isAbsent, Predicate<ListenSettings> isFree) {
-        String port = ":" + next.port();
-        if (!advertised.endsWith(port) || advertised.equals(next.advertised(next.port()))) {
+            String advertised,
+            ListenSettings afterRestart,
+            Predicate<String> isAbsent,
+            Predicate<ListenSettings> isFree) {
+        String port = ":" + afterRestart.port();
+        if (!advertised.endsWith(port) || advertised.equals(afterRestart.advertisedAddress(afterRestart.port()))) {
             return Optional.empty();
         }
         String host =
                 advertised.substring(0, advertised.length() - port.length()).replaceAll("[\\[\\]]", "");
-        if (!isAbsent.test(host) || !isFree.test(next)) {
+        if (!isAbsent.test(host) || !isFree.test(afterRestart)) {
             return Optional.empty();
         }
         return Optional.of(Finding.problem(
                 "host",
                 "the node listens on " + host + ", which is no longer an address of this machine, so other members"
-                        + " cannot connect to it; restart the node, which then uses " + next.host()));
+                        + " cannot connect to it; restart the node, which then uses " + afterRestart.host()));
     }
 }

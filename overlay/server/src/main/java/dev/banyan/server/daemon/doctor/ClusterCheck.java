@@ -4,8 +4,8 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.SeedCheck;
+import dev.banyan.overlay.group.membership.SeedCheck.Diagnosis;
 import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
-import dev.banyan.overlay.group.membership.SeedCheck.Seen;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.net.link.LinkServiceException;
 import dev.banyan.overlay.node.config.NodeSettings;
@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** Probes a core node's seeds as a joining node would, and compares their clocks with the local one. */
 final class ClusterCheck {
-    private static final String SEEDS = "seeds";
+    private static final String CHECK = "seeds";
 
     /** Clocks without a time server differ by some seconds, which is harmless. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
@@ -45,7 +45,8 @@ final class ClusterCheck {
                                 .count()
                         > 1)
                 .isPresent();
-        this.ownAddress = settings.control().advertised(settings.control().port());
+        this.ownAddress =
+                settings.control().advertisedAddress(settings.control().port());
     }
 
     /** @param isOwnPortFree whether the node's control port is free, so that the probe can also test the return path */
@@ -55,19 +56,20 @@ final class ClusterCheck {
         if (!isLoopback(settings.control().advertisedHost())) {
             seeds.removeIf(this::reportIfLoopback);
         }
-        seeds.removeAll(ofOtherClusters(seeds));
+        seeds.removeAll(checkLinkPorts(seeds));
         if (seeds.isEmpty()) {
             return findings;
         }
         try {
-            List<Seen> seen = SeedProbe.run((isOwnPortFree ? configured : onAnyPort()).config(), seeds, machine::now);
+            List<Diagnosis> seen =
+                    SeedProbe.run((isOwnPortFree ? configured : onAnyPort()).config(), seeds, machine::now);
             boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
-            for (Seen one : seen) {
+            for (Diagnosis one : seen) {
                 // A seed founds the cluster if no other seed is running yet.
                 boolean isHarmless = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
-                text(one)
+                describeFault(one)
                         .ifPresent(text -> findings.add(
-                                new Finding(SEEDS, !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
+                                new Finding(CHECK, !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
             }
             checkClocks(seen);
         } catch (OverlayException e) {
@@ -84,7 +86,7 @@ final class ClusterCheck {
         boolean loopback = isLoopback(hostOf(seed));
         if (loopback) {
             findings.add(Finding.problem(
-                    SEEDS,
+                    CHECK,
                     "the seed " + seed
                             + " (banyan.seed-nodes) is a loopback address, which other machines cannot"
                             + " reach; use the seed's network address"));
@@ -119,7 +121,7 @@ final class ClusterCheck {
      *
      * @return the seeds that belong to another cluster
      */
-    private List<String> ofOtherClusters(List<String> seeds) {
+    private List<String> checkLinkPorts(List<String> seeds) {
         int port = settings.link().listen().port();
         List<String> foreign = new ArrayList<>();
         if (port == 0 || seeds.isEmpty()) {
@@ -128,7 +130,7 @@ final class ClusterCheck {
         try (ClusterNameProbe names = new ClusterNameProbe(configured)) {
             for (String seed : seeds) {
                 String address = hostOf(seed) + ":" + port;
-                if (address.equals(settings.link().listen().advertised(port))) {
+                if (address.equals(settings.link().listen().advertisedAddress(port))) {
                     // The seed runs on this machine, where that port belongs to the examined node itself.
                     continue;
                 }
@@ -137,19 +139,19 @@ final class ClusterCheck {
                 Optional<Outcome> failure =
                         settings.link().proxy().proxyFor(link).isPresent()
                                 ? Optional.empty()
-                                : SeedCheck.connect(address);
+                                : SeedCheck.tryConnect(address);
                 if (failure.isEmpty()) {
                     names.clusterMismatch(link, seed).ifPresent(why -> {
                         foreign.add(seed);
                         findings.add(Finding.problem(
-                                SEEDS,
+                                CHECK,
                                 "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
                                         + "; set banyan.cluster to the same name on all nodes"));
                     });
                 } else if (failure.get() == Outcome.DROPPED
-                        && SeedCheck.connect(seed).isEmpty()) {
+                        && SeedCheck.tryConnect(seed).isEmpty()) {
                     findings.add(Finding.problem(
-                            SEEDS,
+                            CHECK,
                             "connections to " + address + " (banyan.link.port) time out although the seed " + seed
                                     + " is reachable, so a firewall drops them; allow TCP port " + port
                                     + " between the nodes"));
@@ -161,7 +163,7 @@ final class ClusterCheck {
         return foreign;
     }
 
-    private Optional<String> text(Seen seen) {
+    private Optional<String> describeFault(Diagnosis seen) {
         String seed = seen.address() + " (banyan.seed-nodes)";
         String port = seen.address().substring(seen.address().lastIndexOf(':') + 1);
         return switch (seen.outcome()) {
@@ -188,20 +190,20 @@ final class ClusterCheck {
     }
 
     /** Reports clock skew. If most seeds differ, this machine's clock is assumed to be wrong. */
-    private void checkClocks(List<Seen> seen) {
-        List<Seen> reported =
+    private void checkClocks(List<Diagnosis> seen) {
+        List<Diagnosis> reported =
                 seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
-        List<Seen> skewed = reported.stream()
+        List<Diagnosis> skewed = reported.stream()
                 .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
                 .toList();
         boolean isLocalClockWrong = 2 * skewed.size() > reported.size();
-        for (Seen one : skewed) {
+        for (Diagnosis one : skewed) {
             Duration ahead = one.clockAhead().orElseThrow();
             Duration skew = ahead.abs().plusSeconds(30).truncatedTo(ChronoUnit.MINUTES);
             findings.add(new Finding(
                     "clock",
                     isLocalClockWrong,
-                    "the clock of this machine (" + machine.now() + ") is " + Durations.rounded(skew)
+                    "the clock of this machine (" + machine.now() + ") is " + Durations.formatRounded(skew)
                             + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + one.address()
                             + "; certificate checks and timestamps depend on it, so enable NTP on "
                             + (isLocalClockWrong ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));

@@ -16,15 +16,15 @@ public final class CongestionCheck {
 
     private CongestionCheck() {}
 
-    /** @param process the PID of the node, if it is running; otherwise the node is assumed to be unprivileged */
-    static Optional<Finding> run(LinkSettings settings, Optional<Long> process, Machine machine) {
+    /** @param nodePid the PID of the node, if it is running; otherwise the node is assumed to be unprivileged */
+    static Optional<Finding> run(LinkSettings settings, Optional<Long> nodePid, Machine machine) {
         return settings.congestionControl()
                 .flatMap(
-                        name -> (machine.usesEpoll(settings) || !machine.loadsNativeLibraries()
-                                        ? refusal(name, process, machine)
+                        name -> (machine.usesEpoll(settings) || !machine.canLoadNativeLibraries()
+                                        ? whyUnavailable(name, nodePid, machine)
                                         : Optional.of("selecting it requires Linux and the epoll transport"))
                                 .map(
-                                        reason -> Finding.note(
+                                        reason -> Finding.warning(
                                                 NAME,
                                                 "transfers cannot use the TCP congestion control " + name
                                                         + ", and may be slower on long paths with packet loss: "
@@ -32,7 +32,7 @@ public final class CongestionCheck {
                                                         + "; to accept the host's default, set banyan.link.congestion-control = system")));
     }
 
-    private static Optional<String> refusal(String name, Optional<Long> process, Machine machine) {
+    private static Optional<String> whyUnavailable(String name, Optional<Long> nodePid, Machine machine) {
         List<String> available = algorithms("available", machine);
         List<String> allowed = algorithms("allowed", machine);
         // Older kernels hide both lists from containers.
@@ -45,20 +45,20 @@ public final class CongestionCheck {
             return Optional.of("the kernel offers only " + String.join(", ", available)
                     + "; if the name is right, as root on the host, run 'modprobe tcp_" + name + "' and " + allow);
         }
-        return process.filter(pid -> isNetworkAdmin(pid, machine)).isPresent()
+        return nodePid.filter(pid -> hasCapNetAdmin(pid, machine)).isPresent()
                 ? Optional.empty()
                 : Optional.of("the kernel refuses it to unprivileged processes; as root on the host, run " + allow);
     }
 
     private static List<String> algorithms(String list, Machine machine) {
-        return machine.procFile("sys/net/ipv4/tcp_" + list + "_congestion_control")
+        return machine.readProcFile("sys/net/ipv4/tcp_" + list + "_congestion_control")
                 .map(text -> List.of(text.strip().split(" ")))
                 .orElse(List.of());
     }
 
-    private static boolean isNetworkAdmin(long process, Machine machine) {
+    private static boolean hasCapNetAdmin(long nodePid, Machine machine) {
         Matcher effective =
-                CAPABILITIES.matcher(machine.procFile(process + "/status").orElse(""));
+                CAPABILITIES.matcher(machine.readProcFile(nodePid + "/status").orElse(""));
         return effective.find() && (Long.parseUnsignedLong(effective.group(1), 16) & CAP_NET_ADMIN) != 0;
     }
 }

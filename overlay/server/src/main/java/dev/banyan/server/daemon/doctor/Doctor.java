@@ -38,7 +38,7 @@ public final class Doctor {
     private static final long FREE_BYTES_MIN = 100L << 20;
 
     /** The file descriptors that a node needs besides its connections: jars, transferred files and selectors. */
-    private static final long OTHER_FILES = 256;
+    private static final long EXTRA_DESCRIPTORS = 256;
 
     private final Machine machine;
     private final List<Finding> findings = new ArrayList<>();
@@ -54,17 +54,17 @@ public final class Doctor {
      * @return the findings; empty if there are none
      */
     public static List<Finding> examine(OverlaySettings settings, Optional<NodeStatus> running) {
-        return examine(settings, running, Machine.THIS);
+        return examine(settings, running, Machine.LOCAL);
     }
 
     static List<Finding> examine(OverlaySettings configured, Optional<NodeStatus> running, Machine machine) {
         Doctor doctor = new Doctor(machine);
-        doctor.examineAll(running.map(status -> inRoleOf(status, configured)).orElse(configured), running);
+        doctor.examineAll(running.map(status -> withRoleOf(status, configured)).orElse(configured), running);
         return List.copyOf(doctor.findings);
     }
 
     /** Applies the role of the running node, because 'banyan node --role' and '--edge-seed' override the configuration file. */
-    private static OverlaySettings inRoleOf(NodeStatus running, OverlaySettings configured) {
+    private static OverlaySettings withRoleOf(NodeStatus running, OverlaySettings configured) {
         boolean isEdge = NodeRole.EDGE.text().equals(running.role());
         return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;
     }
@@ -98,10 +98,10 @@ public final class Doctor {
         CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
                 .ifPresent(findings::add);
         boolean free = running.isEmpty() && hostsOk && checkPorts(settings, admin);
-        running.ifPresent(this::checkNode);
+        running.ifPresent(this::checkRunningNode);
         running.filter(status -> linkHostOk && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
-                        status.dataAddress(), settings.link().listen(), Hosts::isAbsent, Doctor::isFree))
+                        status.dataAddress(), settings.link().listen(), Hosts::isUnassignedAddress, Doctor::isFree))
                 .ifPresent(findings::add);
         findings.addAll(MirrorCheck.run(ServerSettings.from(configured).mirror(), running.isPresent()));
         running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
@@ -113,8 +113,8 @@ public final class Doctor {
         findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->
-                        CoreDirectory.advice(status.membership().members().size()))
-                .ifPresent(advice -> findings.add(Finding.note("node", advice)));
+                        CoreDirectory.sizeAdvice(status.membership().members().size()))
+                .ifPresent(advice -> findings.add(Finding.warning("node", advice)));
         if (certificateOk && hostsOk && isEdge) {
             boolean hasParent = running.filter(status ->
                             status.place().attached() && status.place().parent() != null)
@@ -127,18 +127,18 @@ public final class Doctor {
 
     private void checkSignatures(NodeSettings settings, Optional<NodeStatus> running) {
         List<String> durable = new ArrayList<>(settings.topic().durable().patterns());
-        boolean hasOthers = running.map(NodeStatus::place)
+        boolean hasNeighbours = running.map(NodeStatus::place)
                 .filter(place -> place.attached()
                         && (place.parent() != null || !place.children().isEmpty()))
                 .isPresent();
         running.map(NodeStatus::signatures).ifPresent(status -> {
-            findings.addAll(SignatureCheck.run(status, hasOthers));
+            findings.addAll(SignatureCheck.run(status, hasNeighbours));
             durable.addAll(status.durableTopics());
         });
-        if (hasOthers) {
-            findings.addAll(SignatureCheck.deployers(settings));
+        if (hasNeighbours) {
+            findings.addAll(SignatureCheck.checkDeployers(settings));
         }
-        findings.addAll(SignatureCheck.stores(settings.topic().permissions(), durable));
+        findings.addAll(SignatureCheck.checkStores(settings.topic().permissions(), durable));
     }
 
     private void problem(String check, String text) {
@@ -148,7 +148,7 @@ public final class Doctor {
     /** Checks the certificate, and returns whether it is usable. */
     private boolean checkCertificate(Section banyan, NodeSettings settings) {
         Section security = banyan.section("security");
-        String renew = IssuerCheck.renews(settings)
+        String renew = IssuerCheck.hasIssuer(settings)
                 ? "; the node renews it when it runs and reaches the issuer"
                 : "; renew it with 'banyan ca issue " + settings.name() + " --replace', or through your CA";
         try {
@@ -162,8 +162,8 @@ public final class Doctor {
                 return false;
             }
             NodeTls.of(security, settings.name()).ifPresent(NodeTls::close);
-            expiry.filter(end -> end.isNear(machine.now()))
-                    .ifPresent(end -> findings.add(Finding.note(
+            expiry.filter(end -> end.needsRenewal(machine.now()))
+                    .ifPresent(end -> findings.add(Finding.warning(
                             "certificate",
                             "the certificate of " + end.subject() + " expires in " + end.daysLeft(machine.now())
                                     + " days, at " + end.at() + renew)));
@@ -187,7 +187,7 @@ public final class Doctor {
                 problem(
                         "host",
                         section + ".host is " + listen.host() + ", which is not an address of this machine; use one of "
-                                + addresses());
+                                + localAddresses());
                 return false;
             }
         } catch (IOException e) {
@@ -206,7 +206,7 @@ public final class Doctor {
         }
     }
 
-    private static List<String> addresses() throws SocketException {
+    private static List<String> localAddresses() throws SocketException {
         return NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> !address.isLinkLocalAddress())
@@ -291,7 +291,7 @@ public final class Doctor {
     }
 
     private void checkOpenFiles(NodeSettings settings, Optional<NodeStatus> running) {
-        long needed = settings.link().maxConnections() + OTHER_FILES;
+        long needed = settings.link().maxConnections() + EXTRA_DESCRIPTORS;
         long process =
                 running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
         machine.openFilesMax(process).ifPresent(max -> {
@@ -306,7 +306,7 @@ public final class Doctor {
         });
     }
 
-    private void checkNode(NodeStatus status) {
+    private void checkRunningNode(NodeStatus status) {
         if (!status.membership().state().equals("MEMBER")) {
             problem(
                     "node",

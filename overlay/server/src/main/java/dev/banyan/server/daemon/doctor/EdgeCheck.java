@@ -1,8 +1,8 @@
 package dev.banyan.server.daemon.doctor;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.membership.SeedCheck.Diagnosis;
 import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
-import dev.banyan.overlay.group.membership.SeedCheck.Seen;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.SeedProbe;
 import java.util.ArrayList;
@@ -18,8 +18,9 @@ final class EdgeCheck {
         List<Finding> findings = new ArrayList<>();
         String host = settings.link().listen().advertisedHost();
         List<String> seeds = new ArrayList<>(settings.edge().seeds());
-        seeds.remove(
-                settings.link().listen().advertised(settings.link().listen().port()));
+        seeds.remove(settings.link()
+                .listen()
+                .advertisedAddress(settings.link().listen().port()));
         if (settings.edge().inbound()
                 && ClusterCheck.isLoopback(host)
                 && seeds.stream().anyMatch(seed -> ClusterCheck.isRemote(ClusterCheck.hostOf(seed)))) {
@@ -29,17 +30,17 @@ final class EdgeCheck {
                             + " machine's network address, or set banyan.link.inbound = off"));
             return findings;
         }
-        List<Seen> seen = SeedProbe.run(configured.config(), seeds, machine::now);
+        List<Diagnosis> seen = SeedProbe.run(configured.config(), seeds, machine::now);
         boolean isHarmless = hasParent || seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
-        for (Seen one : seen) {
-            text(one)
+        for (Diagnosis one : seen) {
+            describeFault(one)
                     .ifPresent(text -> findings.add(
                             new Finding("seeds", !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
         }
         return findings;
     }
 
-    private static Optional<String> text(Seen seen) {
+    private static Optional<String> describeFault(Diagnosis seen) {
         String seed = seen.address() + " (banyan.edge-seeds)";
         String detail = seen.detail().isEmpty() ? "" : " (" + seen.detail() + ")";
         String linkPort = "check that this is its link port (banyan.link.port), not its control port";

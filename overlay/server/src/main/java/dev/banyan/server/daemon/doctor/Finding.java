@@ -12,7 +12,7 @@ public record Finding(String check, boolean problem, String text) {
         return new Finding(check, true, text);
     }
 
-    static Finding note(String check, String text) {
+    static Finding warning(String check, String text) {
         return new Finding(check, false, text);
     }
 }

@@ -28,7 +28,7 @@ final class IssuerCheck {
     private static final String CHECK = "issuer";
 
     /** A renewal that is overdue by less is only a warning, because a few failed attempts are normal while the issuer restarts. */
-    private static final Duration OVERDUE_PROBLEM = Duration.ofHours(1);
+    private static final Duration OVERDUE_TOLERANCE = Duration.ofHours(1);
 
     private IssuerCheck() {}
 
@@ -42,7 +42,7 @@ final class IssuerCheck {
                                     .issuer(),
                             ProxySettings.from(Section.at(settings.config(), "banyan.link")))
                     .probe();
-            return List.of(Finding.note(
+            return List.of(Finding.warning(
                     CHECK, "the node has not joined yet; start it, and run this again for the other checks"));
         } catch (ConfigException | IOException e) {
             return List.of(Finding.problem(CHECK, "the node cannot join: " + e.getMessage()));
@@ -50,7 +50,7 @@ final class IssuerCheck {
     }
 
     /** Whether an issuer renews the node's certificate. */
-    static boolean renews(NodeSettings settings) {
+    static boolean hasIssuer(NodeSettings settings) {
         try {
             return issuer(settings).isPresent();
         } catch (IOException e) {
@@ -72,7 +72,7 @@ final class IssuerCheck {
                 .filter(renewal -> renewal.problem() != null)
                 .ifPresent(renewal -> findings.add(new Finding(
                         CHECK,
-                        renewal.overdueSeconds() > OVERDUE_PROBLEM.toSeconds(),
+                        renewal.overdueSeconds() > OVERDUE_TOLERANCE.toSeconds(),
                         "the certificate has been due for renewal since " + renewal.due() + ": " + renewal.problem())));
         try {
             Optional<IssuerLocation> issuer = issuer(settings);
@@ -87,7 +87,7 @@ final class IssuerCheck {
                         .toRealPath();
                 if (!Files.isWritable(Objects.requireNonNull(certificate.getParent()))) {
                     findings.add(
-                            Finding.note(
+                            Finding.warning(
                                     CHECK,
                                     "the node cannot renew " + certificate
                                             + ", because its directory is not writable; move the file, for example to the state directory"));
@@ -102,18 +102,18 @@ final class IssuerCheck {
             findings.add(
                     e.kind() == EnrolResponse.Cause.DENIED
                             ? foreignIdentity("the server at its issuer's address has another key", running)
-                            : unreachable(settings, e));
+                            : issuerUnreachable(settings, e));
         } catch (IOException e) {
             findings.add(Finding.problem(CHECK, String.valueOf(e.getMessage())));
         }
         return findings;
     }
 
-    private static Finding unreachable(NodeSettings settings, EnrolException failure) {
+    private static Finding issuerUnreachable(NodeSettings settings, EnrolException failure) {
         if (settings.stateDirectory()
                 .filter(state -> IssuerDirectory.in(state).exists())
                 .isPresent()) {
-            return Finding.note(
+            return Finding.warning(
                     CHECK,
                     "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
                             + failure.getMessage());
@@ -121,7 +121,7 @@ final class IssuerCheck {
         // A proxy that rejects this node rejects its links too.
         return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
                 ? Finding.problem(CHECK, String.valueOf(failure.getMessage()))
-                : Finding.note(
+                : Finding.warning(
                         CHECK,
                         "joins and renewals are waiting, but transfers do not need the issuer: "
                                 + failure.getMessage());

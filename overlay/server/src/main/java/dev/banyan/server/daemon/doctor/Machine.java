@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** The properties of the machine that {@link Doctor} examines; tests replace them. */
 interface Machine {
-    Machine THIS = new Machine() {
+    Machine LOCAL = new Machine() {
         private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]+)");
 
         @Override
@@ -34,9 +34,9 @@ interface Machine {
         }
 
         @Override
-        public OptionalLong openFilesMax(long process) {
+        public OptionalLong openFilesMax(long pid) {
             try {
-                Matcher limit = OPEN_FILES.matcher(procFile(process + "/limits").orElse(""));
+                Matcher limit = OPEN_FILES.matcher(readProcFile(pid + "/limits").orElse(""));
                 return limit.find() ? OptionalLong.of(Long.parseLong(limit.group(1))) : OptionalLong.empty();
             } catch (NumberFormatException tooLarge) {
                 return OptionalLong.empty();
@@ -49,12 +49,12 @@ interface Machine {
         }
 
         @Override
-        public boolean loadsNativeLibraries() {
+        public boolean canLoadNativeLibraries() {
             return NativeLibraries.canExecute(Scratch.systemDirectory());
         }
 
         @Override
-        public Optional<String> procFile(String name) {
+        public Optional<String> readProcFile(String name) {
             return ProcFiles.read(name).map(String::stripTrailing);
         }
     };
@@ -68,13 +68,13 @@ interface Machine {
     boolean mayUse(Path directory);
 
     /** A process's limit of file descriptors; empty if it is unknown or unlimited. */
-    OptionalLong openFilesMax(long process);
+    OptionalLong openFilesMax(long pid);
 
     boolean usesEpoll(LinkSettings settings);
 
     /** Whether this command can load native libraries. If not, a node may still load them from its state directory. */
-    boolean loadsNativeLibraries();
+    boolean canLoadNativeLibraries();
 
     /** The text of a file below {@code /proc}; empty if it cannot be read. */
-    Optional<String> procFile(String name);
+    Optional<String> readProcFile(String name);
 }

@@ -41,13 +41,13 @@ public final class MemberVersions {
                             + NameList.abbreviated(entry.getValue(), NAMES_MAX) + ")")
                     .collect(Collectors.joining(", "));
             findings.add(
-                    Finding.note(
+                    Finding.warning(
                             CHECK,
                             "the members run different versions: " + counts
                                     + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
         }
         if (!unknown.isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     CHECK,
                     "this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
                             + "; a member reports it once it is attached to the tree"));

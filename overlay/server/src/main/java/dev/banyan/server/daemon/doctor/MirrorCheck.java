@@ -30,11 +30,11 @@ final class MirrorCheck {
             return List.of();
         }
         List<Finding> findings =
-                new ArrayList<>(run(settings, Path.of("/"), isRunning ? MirrorProbe.all(settings) : List.of()));
+                new ArrayList<>(run(settings, Path.of("/"), isRunning ? MirrorProbe.probeAll(settings) : List.of()));
         if (!isRunning) {
             Stream.concat(Stream.of(settings.port()), settings.ports().keySet().stream())
                     .filter(port -> port > 0)
-                    .flatMap(port -> unresponsive(port, RESPONSE_TIMEOUT_MILLIS).stream())
+                    .flatMap(port -> checkResponsive(port, RESPONSE_TIMEOUT_MILLIS).stream())
                     .findFirst()
                     .ifPresent(findings::add);
         }
@@ -42,7 +42,7 @@ final class MirrorCheck {
     }
 
     /** Reports a port that is open but never responds. Runtimes hang on such a port, whereas a closed port makes them use the registry. */
-    static Optional<Finding> unresponsive(int port, int timeoutMillis) {
+    static Optional<Finding> checkResponsive(int port, int timeoutMillis) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MILLIS);
             socket.setSoTimeout(timeoutMillis);
@@ -61,7 +61,7 @@ final class MirrorCheck {
 
     /** @param root the root directory of the machine's file system */
     static List<Finding> run(MirrorSettings settings, Path root, List<MirrorProbe> probes) {
-        List<Observation> seen = RuntimeSurvey.of(settings, root);
+        List<Observation> seen = RuntimeSurvey.examineAll(settings, root);
         // An installed runtime may be unused, so a bypass is a problem only if no runtime uses the mirror.
         boolean isConfigured = seen.stream().anyMatch(one -> one.kind() == Kind.USES);
         List<Finding> findings = new ArrayList<>();
@@ -83,12 +83,12 @@ final class MirrorCheck {
         }
         String unused = "no runtime has pulled through the mirror since the node started";
         if (seen.isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     CHECK,
                     unused + ", and no runtime's configuration is visible here; see"
                             + " 'banyan mirror setup', or set containerd.configure=true in the Helm chart"));
         } else if (findings.isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     CHECK,
                     unused + "; if this host has pulled an image, check that "
                             + settings.hostsDirectory()

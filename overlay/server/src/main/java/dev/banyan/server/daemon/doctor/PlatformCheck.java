@@ -1,6 +1,6 @@
 package dev.banyan.server.daemon.doctor;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.NativeLibraries;
 import dev.banyan.overlay.base.platform.Scratch;
 import java.nio.file.Files;
@@ -26,10 +26,10 @@ public final class PlatformCheck {
                         .filter(state -> Files.notExists(state) || NativeLibraries.canExecute(state))
                         .isPresent();
         Optional<String> libraries =
-                loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.warning(temporary));
-        return Stream.of(libraries, receiveDirectory.flatMap(Links.system()::obstacle))
+                loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.noDirectoryWarning(temporary));
+        return Stream.of(libraries, receiveDirectory.flatMap(FileLinks.system()::whyUnsupported))
                 .flatMap(Optional::stream)
-                .map(text -> Finding.note(NAME, text))
+                .map(text -> Finding.warning(NAME, text))
                 .toList();
     }
 }

@@ -28,16 +28,16 @@ public final class ReachabilityCheck {
                 .filter(member -> member.name().equals(node))
                 .findFirst()
                 .flatMap(ReachabilityCheck::describe)
-                .ifPresent(text -> findings.add(Finding.note(NAME, text)));
+                .ifPresent(text -> findings.add(Finding.warning(NAME, text)));
         if (!unreachablePeers.isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     NAME,
                     "this node could not connect to " + NameList.abbreviated(unreachablePeers, NAMES_MAX)
                             + " in the last hour, so the other end dials or the data is relayed along the tree; for a"
                             + " direct path, allow TCP to banyan.link.port there"));
         }
         if (!members.isEmpty() && members.stream().allMatch(MemberLine::needsRelay)) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     "relay",
                     "no member that accepts connections from other networks is left, so nothing is relayed between"
                             + " sites behind NAT; check this site's uplink, and that a core node or another public"

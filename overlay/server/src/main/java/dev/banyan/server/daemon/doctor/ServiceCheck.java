@@ -45,7 +45,7 @@ public final class ServiceCheck {
         }
         try {
             Optional<Path> state = banyan.optionalPath("state-directory").filter(Files::exists);
-            if ((unit.isPresent() || state.isPresent()) && UnixAttributes.exist(config)) {
+            if ((unit.isPresent() || state.isPresent()) && UnixAttributes.areSupported(config)) {
                 UserPrincipal user = unit.isPresent()
                         ? config.getFileSystem()
                                 .getUserPrincipalLookupService()
@@ -56,17 +56,17 @@ public final class ServiceCheck {
                 }
             }
         } catch (IOException | ConfigException e) {
-            findings.add(Finding.note("ownership", "the owners of the node's files were not checked: " + e));
+            findings.add(Finding.warning("ownership", "the owners of the node's files were not checked: " + e));
         }
         return findings;
     }
 
-    /** @param isCertain false if the user was only inferred from the owner of the state directory, so that the node may in fact run as root */
-    private void examineFiles(Path config, Section banyan, boolean isCertain) throws IOException {
-        checkWritable(banyan.optionalPath("state-directory"), Integer.MAX_VALUE, isCertain);
-        checkWritable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isCertain);
+    /** @param isUserCertain false if the user was only inferred from the owner of the state directory, so that the node may in fact run as root */
+    private void examineFiles(Path config, Section banyan, boolean isUserCertain) throws IOException {
+        checkWritable(banyan.optionalPath("state-directory"), Integer.MAX_VALUE, isUserCertain);
+        checkWritable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isUserCertain);
         // Check only the directory itself, because its content may belong to applications.
-        checkWritable(banyan.section("bulk").optionalPath("receive-directory"), 0, isCertain);
+        checkWritable(banyan.section("bulk").optionalPath("receive-directory"), 0, isUserCertain);
         List<Path> inputs = new ArrayList<>(List.of(config));
         for (String key : List.of("certificate", "key", "trusted")) {
             banyan.section("security")
@@ -80,23 +80,23 @@ public final class ServiceCheck {
             if (isDenied(file, READ)) {
                 findings.add(new Finding(
                         "ownership",
-                        isCertain,
+                        isUserCertain,
                         "the user " + user.getName() + " cannot read " + file + "; run 'chgrp " + user.getName()
                                 + "' and 'chmod g+r' on it"));
             }
         }
     }
 
-    private void checkWritable(Optional<Path> configured, int depth, boolean isCertain) throws IOException {
+    private void checkWritable(Optional<Path> configured, int depth, boolean isUserCertain) throws IOException {
         if (configured.filter(Files::exists).isEmpty()) {
             return;
         }
         Path directory = configured.orElseThrow().toRealPath();
-        Search search = new Search();
+        UnwritableFinder search = new UnwritableFinder();
         Files.walkFileTree(directory, Set.of(), depth, search);
         search.denied.ifPresent(path -> findings.add(new Finding(
                 "ownership",
-                isCertain,
+                isUserCertain,
                 path + " belongs to another user, so a node that runs as " + user.getName()
                         + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
     }
@@ -116,7 +116,7 @@ public final class ServiceCheck {
         }
     }
 
-    private final class Search extends SimpleFileVisitor<Path> {
+    private final class UnwritableFinder extends SimpleFileVisitor<Path> {
         private Optional<Path> denied = Optional.empty();
         private int count;
 

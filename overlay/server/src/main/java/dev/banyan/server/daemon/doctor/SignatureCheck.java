@@ -22,19 +22,19 @@ public final class SignatureCheck {
 
     private SignatureCheck() {}
 
-    /** @param hasOthers whether the node is attached to a group with other members */
-    static List<Finding> run(NodeStatus.Signatures status, boolean hasOthers) {
+    /** @param hasNeighbours whether the node is attached to a group with other members */
+    static List<Finding> run(NodeStatus.Signatures status, boolean hasNeighbours) {
         List<Finding> findings = new ArrayList<>();
         if (!status.unsignedMembers().isEmpty()) {
             findings.add(
-                    Finding.note(
+                    Finding.warning(
                             NAME,
                             "this node has no signed state of "
                                     + NameList.abbreviated(status.unsignedMembers(), NAMES_MAX)
                                     + ", so it ignores their labels, values and responses; search its log for 'rejected' to see why"));
         }
-        if (hasOthers && !status.absentNodes().isEmpty()) {
-            findings.add(Finding.note(
+        if (hasNeighbours && !status.absentNodes().isEmpty()) {
+            findings.add(Finding.warning(
                     ADVICE,
                     "banyan.topic.from, stores or purge-from lists nodes that are not members now: "
                             + NameList.abbreviated(status.absentNodes(), NAMES_MAX)
@@ -42,7 +42,7 @@ public final class SignatureCheck {
         }
         if (!status.restrictedElsewhere().isEmpty()) {
             findings.add(
-                    Finding.note(
+                    Finding.warning(
                             ADVICE,
                             "other members restrict " + NameList.abbreviated(status.restrictedElsewhere(), NAMES_MAX)
                                     + ", but this node accepts any publisher there; if it subscribes to or stores these topics, add them to banyan.topic.from"));
@@ -53,7 +53,7 @@ public final class SignatureCheck {
                 .map(kind -> kind.getKey() + " " + kind.getValue())
                 .collect(Collectors.joining(", "));
         if (!rejected.isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     NAME,
                     "the node has rejected messages since it started (" + rejected
                             + "); search its log for 'rejected' to see why"));
@@ -62,18 +62,18 @@ public final class SignatureCheck {
     }
 
     /** Reports a node that has certificates, but accepts files and commands from every member, because it names no deployers. */
-    static List<Finding> deployers(NodeSettings settings) {
+    static List<Finding> checkDeployers(NodeSettings settings) {
         return settings.security().credentials().isEmpty()
                         || settings.authorized().isPresent()
                 ? List.of()
                 : List.of(
-                        Finding.note(
+                        Finding.warning(
                                 ADVICE,
                                 "this node names no deployers, so every member may send it files, purge its store and run its responders; set banyan.deploy.from"));
     }
 
     /** Reports durable topics whose publishers are restricted but whose stores are not, so that any member can pose as a store. */
-    static List<Finding> stores(TopicPermissions permissions, Collection<String> durable) {
+    static List<Finding> checkStores(TopicPermissions permissions, Collection<String> durable) {
         TreeSet<String> open = new TreeSet<>();
         for (String stored : durable) {
             permissions.publishers().rules().stream()
@@ -87,7 +87,7 @@ public final class SignatureCheck {
         return open.isEmpty()
                 ? List.of()
                 : List.of(
-                        Finding.note(
+                        Finding.warning(
                                 NAME,
                                 "banyan.topic.from restricts the durable topics "
                                         + NameList.abbreviated(List.copyOf(open), NAMES_MAX)

@@ -34,14 +34,14 @@ public final class SiteCheck {
         sites.forEach((site, inSite) -> {
             if (site.isEmpty()) {
                 findings.add(
-                        Finding.note(
+                        Finding.warning(
                                 CHECK,
                                 names(inSite) + (inSite.size() == 1 ? " has" : " have")
                                         + " no site, so data reaches them as if they were one more site; set the label that banyan.site-label names"));
             } else if (inSite.size() > 1
                     && inSite.stream().allMatch(member -> member.address().equals(NodeId.OUTBOUND))) {
                 findings.add(
-                        Finding.note(
+                        Finding.warning(
                                 CHECK,
                                 "all " + inSite.size() + " members of site " + site
                                         + " only dial out, so each receives its own copy from another site; remove banyan.link.inbound = off from their configuration, since nodes behind NAT do not need it"));

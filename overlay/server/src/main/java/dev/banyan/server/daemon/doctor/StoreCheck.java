@@ -19,7 +19,7 @@ final class StoreCheck {
                             + "; it resumes by itself once the cause is removed"));
         }
         if (!store.damagedCopy().isEmpty()) {
-            findings.add(Finding.note(
+            findings.add(Finding.warning(
                     NAME,
                     "the store of durable topics was damaged and has been replaced; check the disk, then delete "
                             + store.damagedCopy()));

@@ -13,7 +13,7 @@ public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
     /** Platforms set these variables for all processes, to values that may need libraries which a node lacks. */
-    private static final Map<String, String> FIXED = Map.of(
+    private static final Map<String, String> OVERRIDES = Map.of(
             "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
             "otel.propagators", "tracecontext",
             "otel.metrics.exporter", "none",
@@ -31,7 +31,7 @@ public final class TraceExport implements AutoCloseable {
      * @throws OverlayException if an environment variable is invalid
      */
     public static TraceExport start(TracingSettings settings) {
-        Map<String, String> own = new HashMap<>(FIXED);
+        Map<String, String> own = new HashMap<>(OVERRIDES);
         settings.endpoint().ifPresent(endpoint -> own.put("otel.exporter.otlp.endpoint", endpoint.toString()));
         try {
             return new TraceExport(AutoConfiguredOpenTelemetrySdk.builder()

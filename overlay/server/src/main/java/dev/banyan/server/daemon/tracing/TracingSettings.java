@@ -21,15 +21,15 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
     private static final Logger LOG = LoggerFactory.getLogger(TracingSettings.class);
 
     /** Setting one of these enables tracing. */
-    private static final List<String> VARIABLES =
+    private static final List<String> ENDPOINT_VARIABLES =
             List.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
 
     public static TracingSettings from(Section section, Map<String, String> environment) {
         String text = section.optionalText("endpoint");
         if (text.isEmpty()) {
-            boolean wanted = VARIABLES.stream()
+            boolean wanted = ENDPOINT_VARIABLES.stream()
                     .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
-            return new TracingSettings(Optional.empty(), wanted && !asksForGrpc(environment));
+            return new TracingSettings(Optional.empty(), wanted && !warnIfGrpc(environment));
         }
         try {
             URI endpoint = URI.create(text);
@@ -39,11 +39,11 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw section.bad("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
+        throw section.invalid("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }
 
     /** Returns whether the environment selects gRPC. That is no error, because a platform may set these variables for all processes. */
-    private static boolean asksForGrpc(Map<String, String> environment) {
+    private static boolean warnIfGrpc(Map<String, String> environment) {
         String specific = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
         String protocol = specific.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : specific;
         boolean grpc = protocol.strip().equalsIgnoreCase("grpc");

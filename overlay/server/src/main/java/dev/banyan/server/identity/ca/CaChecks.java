@@ -21,7 +21,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
 /** Checks a CA and what it issues against RFC 5280. The JDK's path validation ignores the extensions of a trust anchor. */
 final class CaChecks {
-    private static final int KEY_CERT_SIGN = 5;
+    private static final int KEY_CERT_SIGN_BIT = 5;
 
     private CaChecks() {}
 
@@ -34,13 +34,13 @@ final class CaChecks {
             throw unusable(ca, "its basic constraints lack CA:TRUE; use a CA certificate");
         }
         boolean[] usage = ca.getKeyUsage();
-        if (usage != null && !usage[KEY_CERT_SIGN]) {
+        if (usage != null && !usage[KEY_CERT_SIGN_BIT]) {
             throw unusable(ca, "its key usage lacks keyCertSign; use a CA certificate that has it");
         }
     }
 
     /** Throws unless {@code issued} verifies against the CA and satisfies the CA's name constraints. */
-    static void requireIssued(X509Certificate ca, X509Certificate issued) throws IOException {
+    static void requireValidUnder(X509Certificate ca, X509Certificate issued) throws IOException {
         requireCa(ca);
         if (ca.getNotAfter().toInstant().isBefore(issued.getNotBefore().toInstant())) {
             throw unusable(ca, "it expired at " + ca.getNotAfter().toInstant() + "; rotate the CA");

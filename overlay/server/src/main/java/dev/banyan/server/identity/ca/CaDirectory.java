@@ -67,7 +67,7 @@ public record CaDirectory(Path path) {
      */
     public Instant create(String cluster, Duration lifetime, Instant now) throws IOException {
         // Never overwrite a CA: the certificates that it signed could no longer be renewed.
-        SecretFiles.refuseExisting(
+        SecretFiles.requireAbsent(
                 List.of(path.resolve(KEY), path.resolve(CERTIFICATE)),
                 "use that CA, or create a new one in another directory");
         CertificateAuthority made = CertificateAuthority.create(cluster, lifetime, now);
@@ -89,7 +89,7 @@ public record CaDirectory(Path path) {
         SecuritySettings.Files files = new SecuritySettings.Files(
                 into.resolve("certificate.pem"), into.resolve("key.pem"), into.resolve("trusted.pem"));
         if (!request.replace()) {
-            SecretFiles.refuseExisting(
+            SecretFiles.requireAbsent(
                     List.of(files.key(), files.certificate(), files.trusted()), "replace it with --replace");
         }
         CertificateAuthority authority = read();
@@ -105,7 +105,7 @@ public record CaDirectory(Path path) {
         for (Path other : request.alsoTrusted()) {
             trusted.addAll(PemFile.readCertificates(other));
         }
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         List<Revocation> revoked = revocations().load().stream()
                 .flatMap(record -> RecordSignatures.revocationIn(record).stream())
                 .filter(revocation -> revocation.name().equalsIgnoreCase(request.node()))
@@ -135,13 +135,13 @@ public record CaDirectory(Path path) {
 
     /** Signs a revocation, and stores it so that later certificates for the name can be dated after its cutoff. */
     public DurableRecord revoke(Revocation revocation) throws IOException {
-        DurableRecord record = RecordSignatures.of(revocation, read().signer());
+        DurableRecord record = RecordSignatures.signRevocation(revocation, read().signer());
         revocations().write(record);
         return record;
     }
 
     /** Reads the node certificates in the subdirectories, where {@code banyan ca issue} writes them by default. */
-    public List<X509Certificate> issued() throws IOException {
+    public List<X509Certificate> issuedCertificates() throws IOException {
         List<X509Certificate> issued = new ArrayList<>();
         try (DirectoryStream<Path> nodes =
                 Files.newDirectoryStream(path, node -> Files.exists(node.resolve("certificate.pem")))) {

@@ -53,15 +53,15 @@ public record CertificateAuthority(Signer signer) {
     /** Certificates are backdated by this time, or by a tenth of their lifetime if that is less, for machines whose clocks are behind. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
-    private static final int TOLERANCE_PARTS = 10;
+    private static final int LIFETIME_DIVISOR = 10;
     private static final int SERIAL_BITS = 127;
     private static final int NAME_SUFFIX_BITS = 32;
 
     /** RFC 5280, ub-common-name. */
     private static final int COMMON_NAME_MAX = 64;
 
-    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
-    private static final Pattern DNS_NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
+    private static final String DNS_LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+    private static final Pattern DNS_NAME = Pattern.compile(DNS_LABEL + "(\\." + DNS_LABEL + ")*");
 
     /**
      * The subject of a node certificate.
@@ -95,7 +95,7 @@ public record CertificateAuthority(Signer signer) {
     }
 
     /** Creates a key for a TLS server whose clients pin the key. Its certificate is self-signed, so no node accepts it. */
-    public static Signer pinnedKey(String name, Duration lifetime, Instant now) {
+    public static Signer createPinnedKey(String name, Duration lifetime, Instant now) {
         return selfSigned(
                 name(name, "").build(),
                 lifetime,
@@ -104,10 +104,10 @@ public record CertificateAuthority(Signer signer) {
     }
 
     private static Signer selfSigned(X500Name name, Duration lifetime, Instant now, Extensions extensions) {
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 name,
-                serial(),
+                randomSerial(),
                 Date.from(now.minus(CLOCK_TOLERANCE)),
                 Date.from(now.plus(lifetime)),
                 name,
@@ -121,7 +121,7 @@ public record CertificateAuthority(Signer signer) {
 
     /** The start of validity of a certificate that is issued now: backdated, but after the cutoffs of the node's revocations. */
     public static Instant validFrom(Instant now, Duration lifetime, List<Revocation> revocations) {
-        Instant backdated = now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(TOLERANCE_PARTS))));
+        Instant backdated = now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(LIFETIME_DIVISOR))));
         return revocations.stream()
                 .map(revocation -> revocation.cutoff().plusSeconds(1))
                 .reduce(backdated, BinaryOperator.maxBy(Comparator.naturalOrder()))
@@ -152,7 +152,7 @@ public record CertificateAuthority(Signer signer) {
         }
         Date end = Collections.min(List.of(Date.from(until), certificate().getNotAfter()));
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                certificate(), serial(), Date.from(from), end, name.build(), subject.key());
+                certificate(), randomSerial(), Date.from(from), end, name.build(), subject.key());
         X509Certificate issued = sign(
                 builder,
                 subject.key(),
@@ -172,7 +172,7 @@ public record CertificateAuthority(Signer signer) {
                     }
                 },
                 signer.key());
-        CaChecks.requireIssued(certificate(), issued);
+        CaChecks.requireValidUnder(certificate(), issued);
         return Stream.concat(
                         Stream.of(issued), signer.chain().stream().filter(ca -> !CertificateChain.hasIssued(ca, ca)))
                 .toList();
@@ -193,7 +193,7 @@ public record CertificateAuthority(Signer signer) {
                 .toArray(GeneralName[]::new);
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 certificate(),
-                serial(),
+                randomSerial(),
                 Date.from(from),
                 Date.from(until),
                 name(node, "").build(),
@@ -221,13 +221,13 @@ public record CertificateAuthority(Signer signer) {
                 : new AuthorityKeyIdentifier(own.getKeyIdentifier());
     }
 
-    private static BigInteger serial() {
+    private static BigInteger randomSerial() {
         return new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
     }
 
     private static X509Certificate sign(
             X509v3CertificateBuilder builder, PublicKey subject, Extensions extensions, PrivateKey key) {
-        String jdk = CertificateChain.signatureBy(key);
+        String algorithm = CertificateChain.signatureAlgorithm(key);
         try {
             builder.addExtension(
                     Extension.subjectKeyIdentifier,
@@ -236,7 +236,7 @@ public record CertificateAuthority(Signer signer) {
             extensions.addTo(builder);
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(
-                            new JcaContentSignerBuilder(jdk.equals("EdDSA") ? "Ed25519" : jdk).build(key)));
+                            new JcaContentSignerBuilder(algorithm.equals("EdDSA") ? "Ed25519" : algorithm).build(key)));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
             throw new IllegalStateException("this JVM cannot create certificates", e);
         }

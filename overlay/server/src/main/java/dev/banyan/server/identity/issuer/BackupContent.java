@@ -50,14 +50,14 @@ record BackupContent(
             out.write(json);
         }
         byte[] body = compressed.toByteArray();
-        return MAGIC + " " + FORMAT + " " + Sha256.of(body) + "\n"
+        return MAGIC + " " + FORMAT + " " + Sha256.prefixedHex(body) + "\n"
                 + Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(body) + "\n";
     }
 
     static BackupContent decode(InputStream in) throws IOException {
         // PowerShell saves redirected output as UTF-16. Check the head first, so that a wrong file is not read whole.
         byte[] head = in.readNBytes(HEAD_BYTES);
-        Charset charset = TextFile.charset(head);
+        Charset charset = TextFile.detectCharset(head);
         String start = new String(head, charset).replace("\uFEFF", "").stripLeading();
         if (!start.startsWith(MAGIC)) {
             throw new IOException("it is not a file of 'banyan ca backup'; if it is encrypted, decrypt it first");
@@ -71,7 +71,9 @@ record BackupContent(
         String damaged = "it is truncated or damaged; use another copy";
         try {
             byte[] body = Base64.getMimeDecoder().decode(parts[parts.length - 1]);
-            if (parts.length == 3 && parts[0].equals(FORMAT) && Sha256.of(body).equals(parts[1])) {
+            if (parts.length == 3
+                    && parts[0].equals(FORMAT)
+                    && Sha256.prefixedHex(body).equals(parts[1])) {
                 try (InputStream json = new GZIPInputStream(new ByteArrayInputStream(body))) {
                     return JSON.readValue(json.readNBytes(BYTES_MAX), BackupContent.class);
                 }

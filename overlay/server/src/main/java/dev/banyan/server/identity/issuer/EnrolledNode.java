@@ -66,7 +66,7 @@ public record EnrolledNode(
      * Returns the entry for a machine that renews a certificate whose key is not in the registry. If that certificate starts after
      * the latest registered one, it is not known to descend from that one, so it becomes the {@link First}.
      */
-    EnrolledNode continuedBy(X509Certificate certificate) {
+    EnrolledNode afterRenewalFrom(X509Certificate certificate) {
         if (First.of(certificate).validFromMillis() <= validFromMillis) {
             return this;
         }
@@ -80,7 +80,7 @@ public record EnrolledNode(
     }
 
     /** Returns a revocation that also covers the latest certificate, if this machine has renewed since {@code revocation} was signed. */
-    public Optional<Revocation> extend(Revocation revocation) {
+    public Optional<Revocation> extendRevocation(Revocation revocation) {
         if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
             return Optional.empty();
         }

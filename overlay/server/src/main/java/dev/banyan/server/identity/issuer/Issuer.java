@@ -59,7 +59,7 @@ public final class Issuer {
         Optional<PodIdentity> podOf(String token) throws IOException;
 
         /** The digests of a node's durable records, which stay valid if the node is revoked now. */
-        List<String> recordsOf(String name) throws IOException;
+        List<String> recordDigestsOf(String name) throws IOException;
 
         /** Adds a signed record to the replicated records. It takes effect on this node before the method returns. */
         void publish(DurableRecord record) throws IOException;
@@ -69,7 +69,7 @@ public final class Issuer {
     private static final int EDGE_SEEDS_MAX = 7;
 
     /** With this many revocations in the cluster, no machine can be replaced. The rest of the quota is reserved for operators. */
-    private static final int REPLACEMENTS_MAX = RecordTable.AUTHORITY_QUOTA / 2;
+    private static final int REPLACEMENTS_MAX = RecordTable.CA_QUOTA / 2;
 
     private final IssuerDirectory directory;
     private final IssuerSettings settings;
@@ -149,16 +149,16 @@ public final class Issuer {
         // The operator may have restored or deleted the files.
         damaged.keySet().forEach(this::load);
         EnrolRequest request = received.request();
-        String what = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
+        String description = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
                 + request.name() + " from " + from;
         try {
             if (request.purpose() != EnrolRequest.Purpose.JOIN) {
                 boolean isKnown = enrolled(request.name())
-                        .filter(node -> received.hasKey(node.keyId()))
+                        .filter(node -> received.claimsKey(node.keyId()))
                         .isPresent();
                 return withFailureLimit(
                         from + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
-                        what,
+                        description,
                         () -> renew(received));
             }
             Optional<TokenEntry> token = directory.token(request.tokenId());
@@ -169,7 +169,7 @@ public final class Issuer {
                     || deleteTokensOfRevoked().contains(request.tokenId())) {
                 return withFailureLimit(
                         from + " #" + token.map(TokenEntry::id).orElse(""),
-                        what,
+                        description,
                         () -> denied(
                                 "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
             }
@@ -177,10 +177,10 @@ public final class Issuer {
             // delay the others.
             return withFailureLimit(
                     from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
-                    what,
+                    description,
                     () -> join(received, token.get(), credential.length > 1 ? credential[1] : "", from));
         } catch (IOException e) {
-            return unavailable(what, e);
+            return unavailable(description, e);
         }
     }
 
@@ -188,7 +188,7 @@ public final class Issuer {
         EnrolResponse run() throws IOException;
     }
 
-    private EnrolResponse withFailureLimit(String key, String what, Handler handler) {
+    private EnrolResponse withFailureLimit(String key, String description, Handler handler) {
         if (failures.isExceeded(key, System.nanoTime())) {
             return new Refused(
                     Cause.RETRY, "too many requests from this address have failed; the issuer's log has the reasons");
@@ -197,17 +197,17 @@ public final class Issuer {
             EnrolResponse response = handler.run();
             if (response instanceof Refused refused && refused.cause() != Cause.RETRY) {
                 failures.count(key, System.nanoTime());
-                LOG.warn("refused {}: {}", what, refused.text());
+                LOG.warn("refused {}: {}", description, refused.text());
             }
             return response;
         } catch (IOException e) {
             failures.count(key, System.nanoTime());
-            return unavailable(what, e);
+            return unavailable(description, e);
         }
     }
 
-    private static EnrolResponse unavailable(String what, IOException failure) {
-        LOG.error("cannot handle {}: {}", what, failure.getMessage());
+    private static EnrolResponse unavailable(String description, IOException failure) {
+        LOG.error("cannot handle {}: {}", description, failure.getMessage());
         return new Refused(Cause.RETRY, "it cannot issue certificates now; its log has the reason");
     }
 
@@ -239,20 +239,20 @@ public final class Issuer {
         }
         requireIntact(name);
         Instant now = clock.instant();
-        JoinRules.Name wanted = new JoinRules.Name(
+        JoinRules.NameState wanted = new JoinRules.NameState(
                 name,
                 enrolled(name),
                 host.trust().revocationsOf(name),
                 host.isMember(name),
                 name.equalsIgnoreCase(host.name()),
-                reservedBy(name));
-        Optional<EnrolledNode> same = wanted.enrolled().filter(node -> received.hasKey(node.keyId()));
+                nodeReserving(name));
+        Optional<EnrolledNode> same = wanted.enrolled().filter(node -> received.claimsKey(node.keyId()));
         String machine = same.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
         JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), wanted, machine, now);
         if (!(decision instanceof JoinRules.Grant grant)) {
             return ((JoinRules.Refuse) decision).response();
         }
-        if (!token.isFor(name) && same.filter(this::isActive).isEmpty()) {
+        if (!token.listsExactly(name) && same.filter(this::isActive).isEmpty()) {
             // A damaged entry might have declared this name as a permitted sender, which reserves the name.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
@@ -263,7 +263,7 @@ public final class Issuer {
                 return reserved.get();
             }
         }
-        CertificateAuthority authority = authority(now);
+        CertificateAuthority authority = readAuthority(now);
         if (grant.replaces()
                 && wanted.enrolled()
                         .map(this::isActive)
@@ -277,7 +277,7 @@ public final class Issuer {
                         Cause.RETRY, "token " + token.id() + " has replaced too many machines in a short time");
             }
             replacements.count(token.id(), System.nanoTime());
-            replace(name, wanted.enrolled(), now);
+            revokeFormer(name, wanted.enrolled(), now);
         }
         Instant validFrom = CertificateAuthority.validFrom(
                 now, settings.certificateLifetime(), host.trust().revocationsOf(name));
@@ -293,7 +293,7 @@ public final class Issuer {
             // Count the use before saving the node, so that a crash can waste a use but never grant an extra one.
             directory.countUse(token);
         }
-        boolean byName = token.isFor(name)
+        boolean byName = token.listsExactly(name)
                 || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
         EnrolledNode.First first = same.filter(this::isActive)
                 .map(EnrolledNode::first)
@@ -311,7 +311,7 @@ public final class Issuer {
         return granted(chain, now, token.terms().deployers());
     }
 
-    private Optional<String> reservedBy(String name) {
+    private Optional<String> nodeReserving(String name) {
         return nodes.values().stream()
                 .filter(node ->
                         node.declaration().senders().contains(CertificateNames.normalized(name)) && isActive(node))
@@ -320,7 +320,7 @@ public final class Issuer {
     }
 
     /** Revokes the name's former machine. The cutoff is as early as possible, so that the new certificate can still be backdated. */
-    private void replace(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
+    private void revokeFormer(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
         Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), List.of());
         Instant cutoff = former.map(
                         node -> Instant.ofEpochMilli(Math.max(node.validFromMillis(), backdated.toEpochMilli())))
@@ -332,7 +332,7 @@ public final class Issuer {
                         now,
                         cutoff,
                         former.map(EnrolledNode::keyId).stream().toList(),
-                        host.recordsOf(name),
+                        host.recordDigestsOf(name),
                         true)));
     }
 
@@ -350,23 +350,23 @@ public final class Issuer {
         requireIntact(name);
         Optional<EnrolledNode> known = enrolled(name);
         // If the response to a renewal was lost, the registered key is the request's next key, not its current key.
-        Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));
+        Optional<EnrolledNode> same = known.filter(node -> received.claimsKey(node.keyId()));
         boolean isSuperseded = same.isEmpty()
                 && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
                         .isPresent();
         if (isSuperseded
                 || !same.map(this::isActive).orElse(true)
-                || !host.trust().covering(current).isEmpty()) {
+                || !host.trust().revocationsCovering(current).isEmpty()) {
             return denied("the certificate of " + name
                     + " has been revoked or replaced; run 'banyan node reset' there, and join with a token from 'banyan token create --name "
                     + name + " --replace'");
         }
         if (Duration.between(current.getNotAfter().toInstant(), now).compareTo(settings.renewalGrace()) > 0) {
             return denied("the certificate of " + name + " expired at "
-                    + current.getNotAfter().toInstant() + ", more than " + Durations.text(settings.renewalGrace())
+                    + current.getNotAfter().toInstant() + ", more than " + Durations.format(settings.renewalGrace())
                     + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
         }
-        EnrolledNode node = same.or(() -> known.map(other -> other.continuedBy(current)))
+        EnrolledNode node = same.or(() -> known.map(other -> other.afterRenewalFrom(current)))
                 .orElseGet(() -> EnrolledNode.imported(name, current));
         List<X509Certificate> chain =
                 request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
@@ -383,7 +383,7 @@ public final class Issuer {
                 Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
         Instant backdated = CertificateAuthority.validFrom(
                 now, settings.certificateLifetime(), host.trust().revocationsOf(name));
-        List<X509Certificate> chain = authority(now)
+        List<X509Certificate> chain = readAuthority(now)
                 .renew(
                         new CertificateAuthority.Subject(
                                 name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
@@ -415,7 +415,7 @@ public final class Issuer {
         for (EnrolledNode node : nodes.values()) {
             List<Revocation> known = host.trust().revocationsOf(node.name());
             for (Revocation revocation : known) {
-                Optional<Revocation> extended = node.extend(revocation);
+                Optional<Revocation> extended = node.extendRevocation(revocation);
                 if (extended.isPresent() && !known.contains(extended.get())) {
                     host.publish(directory.ca().revoke(extended.get()));
                 }
@@ -424,7 +424,7 @@ public final class Issuer {
     }
 
     /** Reads the CA anew for each request, so that it can be rotated without a restart. */
-    private CertificateAuthority authority(Instant now) throws IOException {
+    private CertificateAuthority readAuthority(Instant now) throws IOException {
         CertificateAuthority authority = directory.ca().read();
         if (!authority.certificate().getNotAfter().toInstant().isAfter(now)) {
             throw new IOException("the CA in " + directory.path() + " expired at "

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * configuration. Immutable. All methods block, and the messages of their failures are meant for the user.
  */
 public final class IssuerBackup {
-    private static final List<String> CREDENTIALS = List.of("certificate", "key", "trusted");
+    private static final List<String> CREDENTIAL_KEYS = List.of("certificate", "key", "trusted");
     private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
     private static final String ISSUER_KEY = "issuer/issuer.key";
     private static final String STAGING = "restore" + AtomicFile.TEMPORARY_SUFFIX;
@@ -61,9 +61,9 @@ public final class IssuerBackup {
 
     /** Returns the files of {@code banyan.security} that are outside the identity directory, as after adopting a CA, by setting. */
     private static Map<String, Path> credentialsOutside(Path config, Path state) {
-        Section security = Section.at(NodeConfig.raw(config), "banyan.security");
+        Section security = Section.at(NodeConfig.readWithoutJoinState(config), "banyan.security");
         Map<String, Path> files = new TreeMap<>();
-        for (String key : CREDENTIALS) {
+        for (String key : CREDENTIAL_KEYS) {
             security.optionalPath(key)
                     .map(file -> file.toAbsolutePath().normalize())
                     .filter(file -> !file.startsWith(IdentityDirectory.in(state).path()))
@@ -72,7 +72,7 @@ public final class IssuerBackup {
         return files;
     }
 
-    /** Reads the result of {@link #text}, and verifies its checksum. */
+    /** Reads the result of {@link #toText}, and verifies its checksum. */
     public static IssuerBackup read(InputStream in) throws IOException {
         BackupContent content = BackupContent.decode(in);
         if (!content.files().keySet().stream().allMatch(IssuerFiles::isIncluded)) {
@@ -82,7 +82,7 @@ public final class IssuerBackup {
     }
 
     /** The stored form, in ASCII. It contains the CA's key. */
-    public String text() throws IOException {
+    public String toText() throws IOException {
         return content.encode();
     }
 
@@ -125,7 +125,7 @@ public final class IssuerBackup {
         RestoredConfig target = new RestoredConfig(config, state, content);
         boolean writesConfig = target.isReplaceable();
         SecretFiles.createDirectory(state);
-        try (StateDirectory ignored = StateDirectory.borrow(state)) {
+        try (StateDirectory ignored = StateDirectory.lockForCommand(state)) {
             requireNothingToLose(config, state);
             if (!writesConfig) {
                 target.requireSameNode();
@@ -136,7 +136,7 @@ public final class IssuerBackup {
                 if (writesConfig) {
                     target.write();
                 }
-                target.writeMissing(credentialsOutside(config, state));
+                target.writeMissingCredentials(credentialsOutside(config, state));
                 install(staging, state);
                 return writesConfig ? Optional.of(config) : target.writeBeside();
             } finally {

@@ -57,7 +57,7 @@ public record IssuerDirectory(Path path) {
     private static final Duration CA_LIFETIME = Duration.ofDays(3650);
 
     /** An expired token is kept for this time, so that its holder is told that it has expired. */
-    private static final Duration EXPIRED_KEEP = Duration.ofDays(7);
+    private static final Duration EXPIRED_RETENTION = Duration.ofDays(7);
 
     private static final Pattern TOKEN_ID = Pattern.compile("[0-9a-f]{12}");
 
@@ -97,7 +97,7 @@ public record IssuerDirectory(Path path) {
     }
 
     /** The location that join tokens carry: the addresses and the pinned key. */
-    public IssuerLocation at(List<String> addresses) throws IOException {
+    public IssuerLocation locationAt(List<String> addresses) throws IOException {
         return new IssuerLocation(
                 addresses, Certificates.keyId(key().certificate().getPublicKey()));
     }
@@ -118,7 +118,7 @@ public record IssuerDirectory(Path path) {
     public int adopt(CaDirectory existing, Instant now) throws IOException {
         existing.copyTo(ca());
         int count = 0;
-        for (X509Certificate certificate : existing.issued()) {
+        for (X509Certificate certificate : existing.issuedCertificates()) {
             for (String name : CertificateNames.of(certificate)) {
                 if (Names.NODE.matcher(name).matches() && node(name).isEmpty()) {
                     write(EnrolledNode.imported(name, certificate));
@@ -132,7 +132,8 @@ public record IssuerDirectory(Path path) {
 
     private void createKey(Instant now) throws IOException {
         if (!exists()) {
-            SecretFiles.write(Content.of(keyFile(), CertificateAuthority.pinnedKey("Banyan issuer", CA_LIFETIME, now)));
+            SecretFiles.write(
+                    Content.of(keyFile(), CertificateAuthority.createPinnedKey("Banyan issuer", CA_LIFETIME, now)));
         }
     }
 
@@ -145,19 +146,19 @@ public record IssuerDirectory(Path path) {
             throws IOException {
         for (String id : names("tokens")) {
             if (intactToken(id)
-                    .filter(old -> old.isExpired(now.minus(EXPIRED_KEEP)))
+                    .filter(old -> old.isExpired(now.minus(EXPIRED_RETENTION)))
                     .isPresent()) {
                 deleteToken(id);
             }
         }
-        return store(JoinToken.random(at(addresses)), terms, lifetime, now);
+        return storeToken(JoinToken.random(locationAt(addresses)), terms, lifetime, now);
     }
 
     /** Creates a token that never expires. An earlier token with this ID becomes invalid. */
     public JoinToken replaceToken(String id, TokenEntry.Terms terms, List<String> addresses, Instant now)
             throws IOException {
-        JoinToken random = JoinToken.random(at(addresses));
-        return store(new JoinToken(id, random.secret(), random.issuer()), terms, Duration.ZERO, now);
+        JoinToken random = JoinToken.random(locationAt(addresses));
+        return storeToken(new JoinToken(id, random.secret(), random.issuer()), terms, Duration.ZERO, now);
     }
 
     /** Whether the token is this issuer's, and has not been deleted, replaced or damaged. */
@@ -176,7 +177,7 @@ public record IssuerDirectory(Path path) {
         }
     }
 
-    private JoinToken store(JoinToken token, TokenEntry.Terms terms, Duration lifetime, Instant now)
+    private JoinToken storeToken(JoinToken token, TokenEntry.Terms terms, Duration lifetime, Instant now)
             throws IOException {
         long expires = lifetime.isZero() ? 0 : now.plus(lifetime).toEpochMilli();
         write(
@@ -268,7 +269,7 @@ public record IssuerDirectory(Path path) {
     }
 
     /** Issues a certificate to the issuer's own node, which needs no token, however long ago its certificate expired. */
-    public List<X509Certificate> issueOwn(
+    public List<X509Certificate> issueToSelf(
             String name, PublicKey key, Declaration declaration, Duration lifetime, Instant now) throws IOException {
         List<X509Certificate> chain = ca().read()
                 .issue(

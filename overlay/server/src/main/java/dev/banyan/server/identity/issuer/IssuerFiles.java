@@ -89,7 +89,7 @@ final class IssuerFiles {
             issuer.uses(token);
         }
         IdentityDirectory identity = IdentityDirectory.in(state);
-        if (identity.exists()) {
+        if (identity.hasCertificate()) {
             Signer.read(identity.files().key(), identity.files().certificate());
             PemFile.readCertificates(identity.files().trusted());
         }

@@ -66,7 +66,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The delay before the first {@link #cutOffExpired}, so that the issuer has received the records that were written while it was down. */
-    private static final Duration FIRST_CUTOFF = Duration.ofHours(1);
+    private static final Duration FIRST_CUTOFF_DELAY = Duration.ofHours(1);
 
     private static final Duration CUTOFF_INTERVAL = Duration.ofDays(1);
 
@@ -79,7 +79,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     // Guarded by this object.
     private @Nullable NodeHost nodeHost;
-    private long cutoffDueNanos = System.nanoTime() + FIRST_CUTOFF.toNanos();
+    private long cutoffDueNanos = System.nanoTime() + FIRST_CUTOFF_DELAY.toNanos();
     private String maintainedDigest = "";
     private String maintainedAuthor = "";
     private String lastProblem = "";
@@ -131,21 +131,22 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
             Signer authority = directory.ca().read().signer();
             NodeHost starting = new NodeHost(node, group, startTimeout);
-            carryOver(starting, authority, directory.ca().revocations().load());
-            boolean hasMoved = announce(starting, authority);
+            publishMissingRecords(
+                    starting, authority, directory.ca().revocations().load());
+            boolean hasMoved = publishLocation(starting, authority);
 
             maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
             nodeHost = host;
             issuer = started;
             node.trust()
-                    .serve(
+                    .becomeIssuer(
                             this,
                             request -> started.handle("this node", request),
-                            () -> targets(started),
+                            () -> revocationTargets(started),
                             this::maintain);
             if (hasMoved) {
                 // Nodes of other groups would keep asking the former address.
-                targets(started).forEach(target -> target.address().ifPresent(node.trust()::visit));
+                revocationTargets(started).forEach(target -> target.address().ifPresent(node.trust()::reconcileWith));
             }
 
             LOG.info(
@@ -172,16 +173,17 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
         try {
             if (identity.address()
-                    .filter(address -> address.detected() && Hosts.isAbsent(address.host()))
+                    .filter(address -> address.detected() && Hosts.isUnassignedAddress(address.host()))
                     .isEmpty()) {
                 return;
             }
             List<String> elsewhere = identity.issuer().stream()
                     .flatMap(last -> last.addresses().stream())
-                    .filter(address -> Hosts.isAbsent(DataAddress.parse(address).getHostString()))
+                    .filter(address ->
+                            Hosts.isUnassignedAddress(DataAddress.parse(address).getHostString()))
                     .toList();
             if (!elsewhere.isEmpty()) {
-                new IssuerClient(directory.at(elsewhere)).probe();
+                new IssuerClient(directory.locationAt(elsewhere)).probe();
                 throw new IOException(
                         "the same issuer is running at " + String.join(", ", elsewhere)
                                 + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
@@ -207,12 +209,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 || !Expiry.of(banyan.section("security"))
                         .orElseThrow()
                         .at()
-                        .isBefore(Instant.now().plus(Enrolment.START_TIME))) {
+                        .isBefore(Instant.now().plus(Enrolment.STARTUP_MARGIN))) {
             return;
         }
         try {
             KeyReplacement replacement = KeyReplacement.begin(files);
-            List<X509Certificate> chain = directory.issueOwn(
+            List<X509Certificate> chain = directory.issueToSelf(
                     banyan.text("name"),
                     replacement.requestedKey(),
                     Declaration.of("", banyan),
@@ -238,13 +240,13 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             String author = RecordSignatures.authorOf(authority.certificate());
             String digest = host.await(host.node().trust().records().query(RecordTable::digest));
             if (!author.equals(maintainedAuthor)) {
-                announce(host, authority);
+                publishLocation(host, authority);
             }
             if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
                 Issuer started = Objects.requireNonNull(issuer);
                 started.deleteTokensOfRevoked();
                 started.extendRevocations();
-                carryOver(host, authority, List.of());
+                publishMissingRecords(host, authority, List.of());
             }
             if (System.nanoTime() - cutoffDueNanos >= 0) {
                 cutOffExpired(host, authority);
@@ -268,7 +270,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         if (host.node().trust().records().received().isDone()) {
             Instant now = Instant.now();
             List<DurableRecord> known = host.allRecords();
-            for (DurableRecord record : Endorsements.withCutoff(known, authority, now)) {
+            for (DurableRecord record : Endorsements.signCutoff(known, authority, now)) {
                 host.publish(record);
             }
             cutoffDueNanos = System.nanoTime() + CUTOFF_INTERVAL.toNanos();
@@ -276,24 +278,25 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     /** Publishes, signed by the current CA, the {@code archived} revocations that the node lacks, and any missing endorsements. */
-    private static void carryOver(NodeHost host, Signer authority, List<DurableRecord> archived) throws IOException {
+    private static void publishMissingRecords(NodeHost host, Signer authority, List<DurableRecord> archived)
+            throws IOException {
         Set<Revocation> enforced = new HashSet<>(host.trust().revocations());
         for (DurableRecord record : archived) {
             Optional<Revocation> revocation = RecordSignatures.revocationIn(record);
             if (revocation.isPresent() && enforced.add(revocation.get())) {
-                host.publish(RecordSignatures.of(revocation.get(), authority));
+                host.publish(RecordSignatures.signRevocation(revocation.get(), authority));
             }
         }
-        for (DurableRecord record : Endorsements.missing(host.allRecords(), authority)) {
+        for (DurableRecord record : Endorsements.signMissing(host.allRecords(), authority)) {
             host.publish(record);
         }
     }
 
     /** Publishes the issuer's location, and returns whether it is new or was known only under a former CA. */
-    private boolean announce(NodeHost host, Signer authority) throws IOException {
+    private boolean publishLocation(NodeHost host, Signer authority) throws IOException {
         OverlayNode node = host.node();
         String author = RecordSignatures.authorOf(authority.certificate());
-        byte[] location = directory.at(List.of(node.dataAddress())).encode();
+        byte[] location = directory.locationAt(List.of(node.dataAddress())).encode();
         Optional<DurableRecord> last = host.await(node.trust().issuerRecord());
         if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location))
                 .isEmpty()) {
@@ -302,13 +305,13 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             long sequence = Math.max(
                     System.currentTimeMillis(),
                     last.map(record -> record.stamp().sequence() + 1).orElse(1L));
-            host.publish(RecordSignatures.byAuthority(authority, IssuerLocation.RECORD_KEY, sequence, location));
+            host.publish(RecordSignatures.signAsAuthority(authority, IssuerLocation.RECORD_KEY, sequence, location));
             return true;
         }
         return false;
     }
 
-    private static List<RevocationSweep.Target> targets(Issuer issuer) {
+    private static List<RevocationSweep.Target> revocationTargets(Issuer issuer) {
         Stream<RevocationSweep.Target> intact = issuer.activeNodes().stream()
                 .map(one -> new RevocationSweep.Target(
                         one.name(),
@@ -329,7 +332,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     public CompletionStage<byte[]> respond(String host, byte[] request) {
         Issuer started = issuer;
         if (started == null) {
-            return retry("it is starting");
+            return retryResponse("it is starting");
         }
         try {
             return CompletableFuture.supplyAsync(
@@ -340,11 +343,11 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                         }
                     });
         } catch (RejectedExecutionException e) {
-            return retry("it is busy");
+            return retryResponse("it is busy");
         }
     }
 
-    private static CompletionStage<byte[]> retry(String reason) {
+    private static CompletionStage<byte[]> retryResponse(String reason) {
         return CompletableFuture.completedFuture(new EnrolResponse.Refused(EnrolResponse.Cause.RETRY, reason).encode());
     }
 
@@ -401,13 +404,14 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
         @Override
         public Optional<PodIdentity> podOf(String token) throws IOException {
-            return PodIdentity.of(token, ApiServerClient.as(token));
+            return PodIdentity.of(token, ApiServerClient.withToken(token));
         }
 
         @Override
-        public List<String> recordsOf(String name) throws IOException {
-            return RecordSignatures.keptOf(
-                    name, await(node.trust().records().query(table -> table.of(CertificateNames.normalized(name)))));
+        public List<String> recordDigestsOf(String name) throws IOException {
+            return RecordSignatures.digestsKeptOnRevocation(
+                    name,
+                    await(node.trust().records().query(table -> table.recordsBy(CertificateNames.normalized(name)))));
         }
 
         @Override

@@ -24,7 +24,7 @@ final class JoinRules {
      * @param isMember whether a running member has the name
      * @param reservedBy a node that grants this name a permission
      */
-    record Name(
+    record NameState(
             String name,
             Optional<EnrolledNode> enrolled,
             List<Revocation> revocations,
@@ -45,7 +45,7 @@ final class JoinRules {
     record Refuse(Refused response) implements Decision {}
 
     /** @param used the number of machines that have joined with the token */
-    static Decision decide(TokenEntry token, int used, Name wanted, String keyId, Instant now) {
+    static Decision decide(TokenEntry token, int used, NameState wanted, String keyId, Instant now) {
         String name = wanted.name();
         if (token.isExpired(now)) {
             return deny("token " + token.id() + " expired at "
@@ -83,7 +83,7 @@ final class JoinRules {
         return isOwn ? new Grant(true, false) : decideForNewMachine(token, wanted, holder.isPresent());
     }
 
-    private static Decision decideForNewMachine(TokenEntry token, Name wanted, boolean hasHolder) {
+    private static Decision decideForNewMachine(TokenEntry token, NameState wanted, boolean hasHolder) {
         String name = wanted.name();
         String create = "'banyan token create --name " + name;
         Optional<Revocation> ban = wanted.revocations().stream()
@@ -92,7 +92,8 @@ final class JoinRules {
         // A revoked name needs a token made for it after the revocation, because a stolen machine may still hold older
         // tokens.
         if (ban.isPresent()
-                && !(token.isFor(name) && token.createdMillis() > ban.get().at().toEpochMilli())) {
+                && !(token.listsExactly(name)
+                        && token.createdMillis() > ban.get().at().toEpochMilli())) {
             return taken("the name " + name + " has been revoked; choose another with --name, or use a new token from "
                     + create + (hasHolder ? " --replace'" : "'"));
         }
@@ -114,7 +115,7 @@ final class JoinRules {
                         .map(node -> "was enrolled with a token of its own"))
                 .or(() -> Optional.of("may belong to a core node")
                         .filter(text -> mayBeCore && !token.terms().core()));
-        if (protection.isPresent() && !token.isFor(name)) {
+        if (protection.isPresent() && !token.listsExactly(name)) {
             return deny("the name " + name + " " + protection.get() + ", so it needs a token from " + create
                     + (isTaken ? " --replace'" : "'"));
         }
@@ -129,16 +130,18 @@ final class JoinRules {
      */
     static Optional<Refused> refuseByPattern(TokenEntry token, String name, List<EnrolledNode> active) {
         Set<String> checked = new HashSet<>();
-        for (EnrolledNode lister : active) {
-            for (String pattern :
-                    lister.declaration().patternsFor(name).filter(checked::add).toList()) {
+        for (EnrolledNode grantor : active) {
+            for (String pattern : grantor.declaration()
+                    .patternsMatching(name)
+                    .filter(checked::add)
+                    .toList()) {
                 NodeNames names = new NodeNames(List.of(pattern));
-                if (!token.isWithin(pattern, name)
+                if (!token.isLimitedTo(pattern, name)
                         && active.stream()
                                 .noneMatch(node -> node.token().equals(token.id()) && names.contains(node.name()))) {
                     return Optional.of(new Refused(
                             Cause.DENIED,
-                            "the names " + pattern + " have permissions on " + lister.name() + ", so " + name
+                            "the names " + pattern + " have permissions on " + grantor.name() + ", so " + name
                                     + " needs a token from \"banyan token create --name '" + pattern + "'\""));
                 }
             }

@@ -14,7 +14,7 @@ final class RateLimit {
     private final long intervalNanos;
 
     /** By key, the time at which its bucket is full again; least recently used first. */
-    private final Map<String, Long> untilNanos = new LinkedHashMap<>();
+    private final Map<String, Long> fullAtNanos = new LinkedHashMap<>();
 
     /** Allows a burst of events, and then one per interval. */
     RateLimit(int burst, Duration interval) {
@@ -23,14 +23,14 @@ final class RateLimit {
     }
 
     boolean isExceeded(String key, long nowNanos) {
-        return untilNanos.getOrDefault(key, nowNanos) - nowNanos > (burst - 1) * intervalNanos;
+        return fullAtNanos.getOrDefault(key, nowNanos) - nowNanos > (burst - 1) * intervalNanos;
     }
 
     void count(String key, long nowNanos) {
-        Long before = untilNanos.remove(key);
-        untilNanos.put(key, (before == null || before - nowNanos < 0 ? nowNanos : before) + intervalNanos);
-        if (untilNanos.size() > KEYS_MAX) {
-            untilNanos.remove(untilNanos.keySet().iterator().next());
+        Long before = fullAtNanos.remove(key);
+        fullAtNanos.put(key, (before == null || before - nowNanos < 0 ? nowNanos : before) + intervalNanos);
+        if (fullAtNanos.size() > KEYS_MAX) {
+            fullAtNanos.remove(fullAtNanos.keySet().iterator().next());
         }
     }
 }

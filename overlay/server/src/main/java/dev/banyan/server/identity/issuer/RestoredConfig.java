@@ -24,7 +24,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         if (Files.notExists(file)) {
             return true;
         }
-        Config banyan = NodeConfig.raw(file).getConfig("banyan");
+        Config banyan = NodeConfig.readWithoutJoinState(file).getConfig("banyan");
         return !Permissions.isReadOnly(file)
                 && banyan.getString("name").isEmpty()
                 && banyan.getString("security.certificate").isEmpty();
@@ -32,7 +32,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
 
     /** Throws if the file names another node or cluster than the backup's identity. */
     void requireSameNode() throws IOException {
-        Config banyan = NodeConfig.raw(file).getConfig("banyan");
+        Config banyan = NodeConfig.readWithoutJoinState(file).getConfig("banyan");
         Config saved = ConfigFactory.parseString(backup.files().getOrDefault("identity/enrolment.conf", ""));
         for (String key : List.of("name", "cluster")) {
             String value = banyan.getString(key);
@@ -45,7 +45,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
     }
 
     /** The backup's configuration for this state directory. A receive directory in its default place moves with the state directory. */
-    private String text() {
+    private String relocatedConfig() {
         Path former = Path.of(backup.stateDirectory());
         if (state.equals(former)) {
             return backup.config();
@@ -62,11 +62,11 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
 
     /** Saves the backup's configuration beside a file that is kept, unless they are equal or the directory is read-only. Returns the copy. */
     Optional<Path> writeBeside() throws IOException {
-        if (RootAccess.read(file).equals(text()) || !Files.isWritable(file.resolveSibling("."))) {
+        if (RootAccess.read(file).equals(relocatedConfig()) || !Files.isWritable(file.resolveSibling("."))) {
             return Optional.empty();
         }
         Path copy = file.resolveSibling(file.getFileName() + ".from-backup");
-        SecretFiles.write(SecretFiles.Content.secret(copy, text()));
+        SecretFiles.write(SecretFiles.Content.secret(copy, relocatedConfig()));
         return Optional.of(copy);
     }
 
@@ -78,13 +78,13 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         }
         writeForNode(
                 file,
-                text(),
+                relocatedConfig(),
                 backup.privateConfig() ? "rw-r-----" : "rw-r--r--",
                 created -> RootAccess.copyGroup(state, created));
     }
 
     /** Restores those of the {@code credentials} that are missing. The map's keys are settings of {@code banyan.security}. */
-    void writeMissing(Map<String, Path> credentials) throws IOException {
+    void writeMissingCredentials(Map<String, Path> credentials) throws IOException {
         for (Map.Entry<String, Path> credential : credentials.entrySet()) {
             if (Files.notExists(credential.getValue())) {
                 String text = backup.credentials().get(credential.getKey());
@@ -103,7 +103,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         AtomicFile.at(path)
                 .withPermissions(permissions)
                 .withSetup(created -> {
-                    ServiceFiles.share(created, permissions);
+                    ServiceFiles.makeUsableByNode(created, permissions);
                     if (UnixAttributes.uid(created) == 0) {
                         access.apply(created);
                     }

@@ -69,7 +69,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
     }
 
     /** Whether one of the token's allowed names matches {@code name}, and is no broader than {@code pattern}. */
-    boolean isWithin(String pattern, String name) {
+    boolean isLimitedTo(String pattern, String name) {
         NodeNames outer = new NodeNames(List.of(pattern));
         return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));
     }
@@ -79,7 +79,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
     }
 
     /** Whether the token was made for exactly this name, rather than for a pattern or for all names. */
-    boolean isFor(String name) {
+    boolean listsExactly(String name) {
         return terms.names().contains(CertificateNames.normalized(name));
     }
 }

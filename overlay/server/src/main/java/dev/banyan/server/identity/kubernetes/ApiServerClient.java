@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Calls the Kubernetes API server from inside a pod of Banyan's Helm chart. Not thread-safe. */
 public final class ApiServerClient implements KubernetesApi {
     /** The volume of the init container, with {@code token} and {@code ca.crt}. */
-    private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
+    private static final Path TOKEN_VOLUME = Path.of("/var/run/banyan-api");
 
     /** The volume of a core node's container, with only {@code ca.crt}. */
-    private static final Path AUTHORITY = Path.of("/var/run/banyan-api-ca");
+    private static final Path CA_VOLUME = Path.of("/var/run/banyan-api-ca");
 
     /** Short, because the issuer handles no other request while it waits for the API server. */
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -35,25 +35,25 @@ public final class ApiServerClient implements KubernetesApi {
 
     private final Path volume;
     private final Optional<String> token;
-    private @Nullable SSLSocketFactory sockets;
+    private @Nullable SSLSocketFactory socketFactory;
 
     private ApiServerClient(Path volume, Optional<String> token) {
         this.volume = volume;
         this.token = token;
     }
 
-    public static ApiServerClient own() {
-        return new ApiServerClient(CREDENTIALS, Optional.empty());
+    public static ApiServerClient forThisPod() {
+        return new ApiServerClient(TOKEN_VOLUME, Optional.empty());
     }
 
     /** A client that authenticates with another pod's token. */
-    public static ApiServerClient as(String token) {
-        return new ApiServerClient(AUTHORITY, Optional.of(token));
+    public static ApiServerClient withToken(String token) {
+        return new ApiServerClient(CA_VOLUME, Optional.of(token));
     }
 
     /** Reads the service account token of this pod, which the kubelet replaces before it expires. */
     public static String ownToken() throws IOException {
-        return Files.readString(CREDENTIALS.resolve("token")).strip();
+        return Files.readString(TOKEN_VOLUME.resolve("token")).strip();
     }
 
     private static String server() throws IOException {
@@ -80,7 +80,7 @@ public final class ApiServerClient implements KubernetesApi {
         try {
             HttpsURLConnection connection =
                     (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
-            connection.setSSLSocketFactory(sockets());
+            connection.setSSLSocketFactory(socketFactory());
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
             connection.setInstanceFollowRedirects(false);
@@ -114,13 +114,13 @@ public final class ApiServerClient implements KubernetesApi {
         }
     }
 
-    private SSLSocketFactory sockets() throws IOException, GeneralSecurityException {
-        if (sockets == null) {
-            TrustManager trust = Certificates.trusting(PemFile.readCertificates(volume.resolve("ca.crt")));
+    private SSLSocketFactory socketFactory() throws IOException, GeneralSecurityException {
+        if (socketFactory == null) {
+            TrustManager trust = Certificates.trustManager(PemFile.readCertificates(volume.resolve("ca.crt")));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {trust}, null);
-            sockets = context.getSocketFactory();
+            socketFactory = context.getSocketFactory();
         }
-        return sockets;
+        return socketFactory;
     }
 }

@@ -19,7 +19,7 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
     /** Accepts only the compact JWT serialization, so that the API server verifies the same claims that are read here. */
     private static final Pattern JWT = Pattern.compile("[\\w-]+\\.([\\w-]+)\\.[\\w-]+");
 
-    private static final String SUBJECT = "system:serviceaccount:";
+    private static final String SUBJECT_PREFIX = "system:serviceaccount:";
 
     /**
      * Verifies an untrusted token by authenticating with it. Unlike a TokenReview, this needs no other credential. Blocks.
@@ -33,7 +33,7 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
         JsonNode bound = claims.path("kubernetes.io");
         String subject = claims.path("sub").asText();
         String pod = bound.at("/pod/name").asText();
-        if (!subject.startsWith(SUBJECT) || pod.isEmpty()) {
+        if (!subject.startsWith(SUBJECT_PREFIX) || pod.isEmpty()) {
             return Optional.empty();
         }
         try {
@@ -48,7 +48,7 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
                     .at("/spec/nodeName")
                     .asText();
         }
-        return Optional.of(new PodIdentity(subject.substring(SUBJECT.length()), pod, machine));
+        return Optional.of(new PodIdentity(subject.substring(SUBJECT_PREFIX.length()), pod, machine));
     }
 
     private static JsonNode claims(String token) {

@@ -26,13 +26,13 @@ public record ByteRange(long from, long to) {
             return Optional.empty();
         }
         if (range.group(3) != null) {
-            return Optional.of(new ByteRange(Math.max(0, blobBytes - number(range.group(3))), blobBytes));
+            return Optional.of(new ByteRange(Math.max(0, blobBytes - parseOffset(range.group(3))), blobBytes));
         }
-        long to = range.group(2).isEmpty() ? blobBytes : Math.min(blobBytes, number(range.group(2)) + 1);
-        return Optional.of(new ByteRange(number(range.group(1)), to));
+        long to = range.group(2).isEmpty() ? blobBytes : Math.min(blobBytes, parseOffset(range.group(2)) + 1);
+        return Optional.of(new ByteRange(parseOffset(range.group(1)), to));
     }
 
-    private static long number(String digits) {
+    private static long parseOffset(String digits) {
         return digits.length() > DIGITS_MAX ? Long.MAX_VALUE - 1 : Long.parseLong(digits);
     }
 
@@ -44,11 +44,11 @@ public record ByteRange(long from, long to) {
         return from < to;
     }
 
-    public String request() {
+    public String rangeHeader() {
         return "bytes=" + from + "-" + (to - 1);
     }
 
-    public String response(long blobBytes) {
+    public String contentRangeHeader(long blobBytes) {
         return "bytes " + (isSatisfiable() ? from + "-" + (to - 1) : "*") + "/" + blobBytes;
     }
 }

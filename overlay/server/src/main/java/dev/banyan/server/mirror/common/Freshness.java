@@ -46,9 +46,9 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
 
     private static Freshness of(ResponseHead response, long nowMillis) {
         Map<String, Long> directives = new TreeMap<>();
-        for (String directive : response.elements("Cache-Control")) {
+        for (String directive : response.headerElements("Cache-Control")) {
             String[] parts = directive.split("=", 2);
-            directives.merge(parts[0].strip(), parts.length > 1 ? millis(parts[1]) : 0, Math::min);
+            directives.merge(parts[0].strip(), parts.length > 1 ? parseSecondsToMillis(parts[1]) : 0, Math::min);
         }
         long date = response.header("Date")
                 .flatMap(Freshness::parseDate)
@@ -66,12 +66,12 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
                 || CACHEABLE_BY_DEFAULT.contains(response.status());
         if (!isCacheable
                 || PROHIBITING.stream().anyMatch(directives::containsKey)
-                || (directives.isEmpty() && response.elements("Pragma").contains("no-cache"))
-                || response.elements("Vary").contains("*")) {
+                || (directives.isEmpty() && response.headerElements("Pragma").contains("no-cache"))
+                || response.headerElements("Vary").contains("*")) {
             return UNUSABLE;
         }
-        long generated =
-                Math.min(date, nowMillis - millis(response.header("Age").orElse("")));
+        long generated = Math.min(
+                date, nowMillis - parseSecondsToMillis(response.header("Age").orElse("")));
         long stale = generated + lifetime.orElse(0L);
         long expiry = REVALIDATING.stream().anyMatch(directives::containsKey)
                 ? stale
@@ -91,7 +91,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
     }
 
     /** An invalid number of seconds counts as 0. */
-    private static long millis(String seconds) {
+    private static long parseSecondsToMillis(String seconds) {
         String digits = seconds.replace("\"", "").strip();
         return SECONDS.matcher(digits).matches() ? TimeUnit.SECONDS.toMillis(Long.parseLong(digits)) : 0;
     }

@@ -11,12 +11,12 @@ public final class Loopback {
     private Loopback() {}
 
     /** Whether the {@code Host} header is a loopback address. Requiring this prevents DNS rebinding. */
-    public static boolean isHostOf(HttpExchange exchange) {
+    public static boolean hasLoopbackHost(HttpExchange exchange) {
         return matches(exchange.header("Host").orElse(""));
     }
 
     /** Whether {@code authority} is localhost or 127.0.0.1, followed by this port. */
-    public static boolean isAt(int port, String authority) {
+    public static boolean isLocalPort(int port, String authority) {
         return authority.equals("localhost:" + port) || authority.equals("127.0.0.1:" + port);
     }
 

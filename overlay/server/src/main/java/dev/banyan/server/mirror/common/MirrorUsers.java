@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record MirrorUsers(List<String> listed) {
     /** Root, and the effective user of this process. */
-    private static final List<String> ALWAYS = List.of(
+    private static final List<String> ALWAYS_ALLOWED = List.of(
             "0",
             ProcFiles.read("self/status")
                     .flatMap(status -> Pattern.compile("(?m)^Uid:\\s+\\d+\\s+(\\d+)")
@@ -31,27 +31,27 @@ public record MirrorUsers(List<String> listed) {
     /**
      * Returns the reason for refusing the client, or empty if it is allowed.
      *
-     * @param what the subject of the message, such as "pushed images are"
+     * @param subject the subject of the message, such as "pushed images are"
      */
-    public Optional<String> refusal(HttpExchange exchange, String what) {
-        return listed.contains("*") ? Optional.empty() : refusal(exchange.clientUid(), what);
+    public Optional<String> refusal(HttpExchange exchange, String subject) {
+        return listed.contains("*") ? Optional.empty() : refusal(exchange.clientUid(), subject);
     }
 
-    Optional<String> refusal(OptionalInt client, String what) {
-        String rule = what + " served only to root, the node's user and the users in banyan.mirror.users";
+    Optional<String> refusal(OptionalInt client, String subject) {
+        String rule = subject + " served only to root, the node's user and the users in banyan.mirror.users";
         if (client.isEmpty()) {
             return Optional.of(
                     rule
                             + ", but this system does not report the client's user; set banyan.mirror.users = [\"*\"] to allow all local users");
         }
         String uid = Integer.toUnsignedString(client.getAsInt());
-        return ALWAYS.contains(uid) || listed.stream().anyMatch(user -> denotes(user, uid))
+        return ALWAYS_ALLOWED.contains(uid) || listed.stream().anyMatch(user -> hasUid(user, uid))
                 ? Optional.empty()
                 : Optional.of(rule + "; add the user " + uid + " there, and restart the node");
     }
 
     /** Names are resolved each time, because an account may be created after the node has started. */
-    private static boolean denotes(String user, String uid) {
+    private static boolean hasUid(String user, String uid) {
         UserPrincipalLookupService accounts = FileSystems.getDefault().getUserPrincipalLookupService();
         try {
             return user.equals(uid) || accounts.lookupPrincipalByName(user).equals(accounts.lookupPrincipalByName(uid));

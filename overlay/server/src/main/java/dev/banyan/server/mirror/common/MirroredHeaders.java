@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.http.HttpExchange;
@@ -21,7 +21,7 @@ public final class MirroredHeaders {
 
     public static final String VIA = "1.1 banyan";
 
-    public static final List<String> CONDITIONS =
+    public static final List<String> CONDITIONAL_FIELDS =
             List.of("If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since", "Cache-Control", "Pragma");
 
     public static final List<String> RANGE = List.of("Range", "If-Range");
@@ -45,7 +45,7 @@ public final class MirroredHeaders {
 
     private static final Pattern GZIP = Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;\\s*q=[0.]*[1-9])");
 
-    private static final List<String> OF_CONTENT = List.of(
+    private static final List<String> CONTENT_FIELDS = List.of(
             "Content-Type",
             "Content-Encoding",
             "Content-Disposition",
@@ -68,11 +68,11 @@ public final class MirroredHeaders {
      * Taken from the requested server only: the target of a redirect must not ask for credentials, or make the URL
      * cacheable.
      */
-    private static final List<String> OF_ORIGIN =
+    private static final List<String> ORIGIN_FIELDS =
             List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
 
     /** Taken from the whole redirect chain: a Hugging Face hub sends these with its redirect, and the origin may redirect to the hub. */
-    private static final List<String> OF_HUB = List.of(
+    private static final List<String> HUB_FIELDS = List.of(
             "X-Repo-Commit",
             "X-Linked-Etag",
             "X-Linked-Size",
@@ -129,7 +129,7 @@ public final class MirroredHeaders {
         return headers;
     }
 
-    public static boolean demands(HttpExchange exchange, String directive) {
+    public static boolean hasCacheDirective(HttpExchange exchange, String directive) {
         return Stream.of("Cache-Control", "Pragma")
                 .flatMap(name -> exchange.headers(name).stream())
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(directive));
@@ -140,11 +140,11 @@ public final class MirroredHeaders {
     }
 
     /** Returns the status and the response fields to forward, which do not include the length and the range. */
-    public static ResponseHead ofResponse(OriginAnswer answer) {
+    public static ResponseHead ofResponse(OriginResponse answer) {
         Map<String, List<String>> fields = new TreeMap<>();
-        OF_CONTENT.forEach(name -> fields.put(name, answer.headers(name)));
-        OF_ORIGIN.forEach(name -> fields.put(name, answer.headersOfRequestedServer(name)));
-        OF_HUB.forEach(name -> fields.put(name, answer.headersOfChain(name)));
+        CONTENT_FIELDS.forEach(name -> fields.put(name, answer.headers(name)));
+        ORIGIN_FIELDS.forEach(name -> fields.put(name, answer.headersOfRequestedServer(name)));
+        HUB_FIELDS.forEach(name -> fields.put(name, answer.firstHeadersInChain(name)));
         fields.values().removeIf(List::isEmpty);
         return new ResponseHead(HttpUrl.of(answer.uri()), answer.status(), fields, Map.of());
     }

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Copies a registry's response to a client. */
 public final class Relay {
-    public static final String DIGEST = "Docker-Content-Digest";
+    public static final String DIGEST_HEADER = "Docker-Content-Digest";
     public static final int BUFFER_BYTES = 256 * 1024;
 
     /** The header fields that registry clients read. Cookies and connection options are omitted; the caller handles WWW-Authenticate. */
@@ -18,7 +18,7 @@ public final class Relay {
             "Content-Range",
             "Accept-Ranges",
             "ETag",
-            DIGEST,
+            DIGEST_HEADER,
             "Retry-After",
             "RateLimit-Limit",
             "RateLimit-Remaining",
@@ -35,7 +35,7 @@ public final class Relay {
      *
      * @throws IOException if either connection breaks; the response must then be aborted
      */
-    public static void send(HttpExchange exchange, OriginAnswer answer) throws IOException {
+    public static void send(HttpExchange exchange, OriginResponse answer) throws IOException {
         for (String name : FORWARDED) {
             List<String> values = answer.headers(name);
             if (!values.isEmpty()) {
@@ -56,7 +56,7 @@ public final class Relay {
     }
 
     /** The announced length of the body, or {@link HttpExchange#UNKNOWN_LENGTH}. */
-    public static long length(OriginAnswer answer) {
+    public static long length(OriginResponse answer) {
         return answer.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
     }
 }

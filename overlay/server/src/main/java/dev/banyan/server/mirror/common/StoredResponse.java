@@ -61,7 +61,7 @@ public record StoredResponse(
         return new String(start, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
     }
 
-    public byte[] entry(byte[] body) throws IOException {
+    public byte[] toCacheEntry(byte[] body) throws IOException {
         byte[] line = JSON.writeValueAsBytes(this);
         return ByteBuffer.allocate(line.length + 1 + body.length)
                 .put(line)
@@ -87,8 +87,8 @@ public record StoredResponse(
         List<String> validators = Stream.of("ETag", "Last-Modified", "X-Linked-Etag")
                 .filter(name -> later.header(name).isPresent())
                 .toList();
-        boolean hasSameRules = later.lines("Cache-Control").isEmpty()
-                || later.elements("Cache-Control").equals(head.elements("Cache-Control"));
+        boolean hasSameRules = later.headerLines("Cache-Control").isEmpty()
+                || later.headerElements("Cache-Control").equals(head.headerElements("Cache-Control"));
         return hasSameRules
                 && (!validators.isEmpty() || isNotModified || status != Status.OK)
                 && validators.stream()

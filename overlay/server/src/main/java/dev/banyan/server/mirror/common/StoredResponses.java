@@ -36,13 +36,13 @@ public final class StoredResponses {
     /** The total size of the bodies that are buffered while they are received. */
     private static final int BUFFERED_BYTES_MAX = 16 << 20;
 
-    private final Supplier<FetchRequests> group;
-    private final Semaphore bufferBytes = new Semaphore(BUFFERED_BYTES_MAX);
+    private final Supplier<FetchRequests> downloads;
+    private final Semaphore bufferBudget = new Semaphore(BUFFERED_BYTES_MAX);
     private long writeCount;
     private boolean isFailing;
 
-    public StoredResponses(Supplier<FetchRequests> group) {
-        this.group = group;
+    public StoredResponses(Supplier<FetchRequests> downloads) {
+        this.downloads = downloads;
     }
 
     public static String keyOf(OriginRequest request) {
@@ -52,7 +52,7 @@ public final class StoredResponses {
     }
 
     /** Returns the response that this node's cache holds for the request, without asking other members. */
-    public Optional<StoredResponse> local(OriginRequest request) {
+    public Optional<StoredResponse> readLocal(OriginRequest request) {
         return read(request, keyOf(request));
     }
 
@@ -72,7 +72,7 @@ public final class StoredResponses {
 
     private Optional<StoredResponse> read(OriginRequest request, String key) {
         try {
-            Optional<byte[]> start = new CacheEntries(group.get()).start(key, StoredResponse.LINE_BYTES_MAX);
+            Optional<byte[]> start = new CacheEntries(downloads.get()).firstBytes(key, StoredResponse.LINE_BYTES_MAX);
             return start.isEmpty() ? Optional.empty() : Optional.of(StoredResponse.parse(start.get()));
         } catch (IOException | OverlayException e) {
             LOG.debug("cannot read the stored response of {}", request, e);
@@ -94,8 +94,8 @@ public final class StoredResponses {
             return;
         }
         try {
-            CacheEntries entries = new CacheEntries(group.get());
-            entries.replace(key, "mirror response", response.entry(body));
+            CacheEntries entries = new CacheEntries(downloads.get());
+            entries.replace(key, "mirror response", response.toCacheEntry(body));
             isFailing = false;
             if (writeCount++ % WRITES_PER_TRIM == 0) {
                 entries.trim(KEY_PREFIX, COUNT_MAX - WRITES_PER_TRIM);
@@ -119,16 +119,16 @@ public final class StoredResponses {
         }
         return bytes == 0 || bytes > BODY_BYTES_MAX
                 ? body
-                : new Recording(body, bytes, whole -> put(request, response, whole));
+                : new RecordingStream(body, bytes, whole -> put(request, response, whole));
     }
 
-    private final class Recording extends BlockInputStream {
+    private final class RecordingStream extends BlockInputStream {
         private final InputStream body;
         private final long bytes;
         private final Consumer<byte[]> store;
         private @Nullable ByteArrayOutputStream buffer = new ByteArrayOutputStream();
 
-        Recording(InputStream body, long bytes, Consumer<byte[]> store) {
+        RecordingStream(InputStream body, long bytes, Consumer<byte[]> store) {
             this.body = body;
             this.bytes = bytes;
             this.store = store;
@@ -145,7 +145,7 @@ public final class StoredResponses {
             }
             ByteArrayOutputStream recorded = buffer;
             int added = Math.max(0, count);
-            if (recorded == null || recorded.size() + added > BODY_BYTES_MAX || !bufferBytes.tryAcquire(added)) {
+            if (recorded == null || recorded.size() + added > BODY_BYTES_MAX || !bufferBudget.tryAcquire(added)) {
                 discard();
                 return count;
             }
@@ -159,7 +159,7 @@ public final class StoredResponses {
 
         private void discard() {
             if (buffer != null) {
-                bufferBytes.release(buffer.size());
+                bufferBudget.release(buffer.size());
                 buffer = null;
             }
         }

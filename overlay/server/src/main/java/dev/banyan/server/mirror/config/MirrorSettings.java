@@ -70,7 +70,7 @@ public record MirrorSettings(
         List<String> pushedNames = section.texts("pushed-names", List.of());
         for (String name : pushedNames) {
             if (!name.matches("[a-z0-9_-]+[.:][a-z0-9_.:-]+(/[a-z0-9_.-]+)*")) {
-                throw section.bad(
+                throw section.invalid(
                         "pushed-names",
                         "must list names with their registry and without a tag, such as docker.io/team, but contains '"
                                 + name + "'");
@@ -78,7 +78,7 @@ public record MirrorSettings(
         }
         for (int taken : http.keySet()) {
             if (taken == port || ports.containsKey(taken)) {
-                throw section.bad("http", "port " + taken + " already serves a registry; choose another port");
+                throw section.invalid("http", "port " + taken + " already serves a registry; choose another port");
             }
         }
         return new MirrorSettings(
@@ -103,7 +103,7 @@ public record MirrorSettings(
             String port = entry.getKey();
             boolean isPort = port.matches("[1-9][0-9]{0,4}") && Integer.parseInt(port) <= PORT_MAX;
             if (!isPort) {
-                throw section.bad(
+                throw section.invalid(
                         key,
                         "must have port numbers as keys, such as \"5001\" = \"" + example + "\", was '" + port + "'");
             }
@@ -116,7 +116,7 @@ public record MirrorSettings(
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
-            throw section.bad(key, String.valueOf(e.getMessage()));
+            throw section.invalid(key, String.valueOf(e.getMessage()));
         }
     }
 
@@ -130,11 +130,11 @@ public record MirrorSettings(
      * Whether a URL is below the API of a mirrored registry, and has no segment, such as {@code ..}, that the server
      * could resolve to another path.
      */
-    public boolean isAtRegistry(HttpUrl url) {
+    public boolean isRegistryUrl(HttpUrl url) {
         return !url.path().matches(".*(/\\.|%(?i:2e|2f|5c|25)|[;\\\\]).*")
                 && Stream.concat(registries.values().stream(), ports.values().stream())
                         .anyMatch(registry -> url.toString()
-                                .startsWith(HttpUrl.of(registry.at("/v2/")).toString()));
+                                .startsWith(HttpUrl.of(registry.apiUrl("/v2/")).toString()));
     }
 
     /** The port dedicated to Docker Hub. */
@@ -155,7 +155,7 @@ public record MirrorSettings(
         return found;
     }
 
-    public List<Integer> allPorts() {
+    public List<Integer> registryPorts() {
         List<Integer> all = new ArrayList<>(ports.keySet());
         if (port > 0) {
             all.add(port);
@@ -164,6 +164,6 @@ public record MirrorSettings(
     }
 
     public boolean isOn() {
-        return !allPorts().isEmpty();
+        return !registryPorts().isEmpty();
     }
 }

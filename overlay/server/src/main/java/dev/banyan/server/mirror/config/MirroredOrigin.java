@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.config;
 
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.net.url.HttpUrl;
 import java.net.URI;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public record MirroredOrigin(String base) {
         if (!target.toString().startsWith("/")) {
             return Optional.empty();
         }
-        return Optional.of(Origin.requireUri(base + target))
+        return Optional.of(OriginClient.requireUri(base + target))
                 .filter(uri -> !PARENT_SEGMENT.matcher(uri.getPath()).find());
     }
 }

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.config;
 
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -48,8 +48,9 @@ public record Registry(String name, URI base) {
                     + " for a project that caches the registry NAME");
         }
         String server = host.equals(DOCKER_HUB) ? "registry-1.docker.io" : host;
-        String encodedPath =
-                Origin.requireUri(scheme + "://" + server + path).getRawPath().replaceFirst("/$", "");
+        String encodedPath = OriginClient.requireUri(scheme + "://" + server + path)
+                .getRawPath()
+                .replaceFirst("/$", "");
         return new Registry(name, URI.create(scheme + "://" + server + encodedPath));
     }
 
@@ -59,19 +60,19 @@ public record Registry(String name, URI base) {
     }
 
     /** The URL of an API path, which starts with {@code /v2/} and may have a query. */
-    public URI at(String path) {
+    public URI apiUrl(String path) {
         return URI.create(base + (hasApiPath() ? path.substring(API.length()) : path));
     }
 
     /** The URL of the API's version check, at the {@code /v2/} root even if {@link #base} names a project below it. */
-    public URI ping() {
-        return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : at(API + "/");
+    public URI pingUrl() {
+        return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : apiUrl(API + "/");
     }
 
     /** The URL of an API path below {@code /extensions}, which is beside {@code /v2}. */
-    public URI extension(String path) {
-        int api = ping().toString().length() - (API + "/").length();
-        return URI.create(new StringBuilder(at(path).toString())
+    public URI extensionUrl(String path) {
+        int api = pingUrl().toString().length() - (API + "/").length();
+        return URI.create(new StringBuilder(apiUrl(path).toString())
                 .insert(api, "/extensions")
                 .toString());
     }
@@ -86,7 +87,7 @@ public record Registry(String name, URI base) {
     }
 
     /** Whether the server is the one that {@link #name} denotes, and not a cache in front of it. */
-    public boolean isAtItsName() {
+    public boolean isCanonicalServer() {
         return base.getRawAuthority().equals(parse(name).base().getRawAuthority());
     }
 

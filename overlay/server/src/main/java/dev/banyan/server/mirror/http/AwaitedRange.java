@@ -29,12 +29,12 @@ final class AwaitedRange extends BlockInputStream {
 
     /** Requests the first bytes of the range from the origin. */
     @FunctionalInterface
-    interface Lead {
+    interface LeadSource {
         byte[] request() throws IOException;
     }
 
     private final InputStream shared;
-    private final Lead origin;
+    private final LeadSource origin;
     private final Duration interval;
     private final FutureTask<Integer> arrival;
     private byte[] lead = new byte[0];
@@ -42,7 +42,7 @@ final class AwaitedRange extends BlockInputStream {
     private boolean hasArrived;
 
     /** @param content the shared download, positioned at the start of the range; closing it must abort a blocked read */
-    AwaitedRange(InputStream content, Lead origin, Duration interval) {
+    AwaitedRange(InputStream content, LeadSource origin, Duration interval) {
         InputStream buffered = new BufferedInputStream(content);
         this.shared = buffered;
         this.origin = origin;

@@ -24,14 +24,14 @@ final class HtmlIndex {
     private static final Pattern ENTITY =
             Pattern.compile("&(?:#(\\d{1,6})|#[xX](\\p{XDigit}{1,5})|(amp|quot|apos|lt|gt));");
 
-    private final BiFunction<HttpUrl, String, String> links;
+    private final BiFunction<HttpUrl, String, String> translateLink;
     private HttpUrl base;
     private boolean hasBaseTag;
 
-    /** @param links given a base URL and a link, returns the link's replacement */
-    HtmlIndex(HttpUrl page, BiFunction<HttpUrl, String, String> links) {
+    /** @param translateLink given a base URL and a link, returns the link's replacement */
+    HtmlIndex(HttpUrl page, BiFunction<HttpUrl, String, String> translateLink) {
         this.base = page;
-        this.links = links;
+        this.translateLink = translateLink;
     }
 
     void rewrite(InputStream page, OutputStream out) throws IOException {
@@ -88,7 +88,7 @@ final class HtmlIndex {
             return tag;
         }
         return tag.substring(0, href.get().start(2))
-                + encode(links.apply(base, link))
+                + encode(translateLink.apply(base, link))
                 + tag.substring(href.get().end(2));
     }
 

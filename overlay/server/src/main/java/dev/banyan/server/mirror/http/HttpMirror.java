@@ -19,7 +19,7 @@ public record HttpMirror(
     /** Trusts the digests that mirrored origins state, except for files larger than the cache, whose segments need the HTTP validator. */
     public HttpMirror {
         origins.origin()
-                .trustLinkedDigests(content -> content.bytes()
+                .trustHubDigests(content -> content.bytes()
                                 <= origins.settings().bytesMax()
                         && settings.http().values().stream()
                                 .anyMatch(hub -> content.request().toString().startsWith(hub.base() + "/")));
@@ -33,8 +33,8 @@ public record HttpMirror(
                 origins,
                 group,
                 stored,
-                new OriginWait(origins.blocking()),
-                new HubChecks(origins.settings().reuseAuthorization(), System::nanoTime),
+                new OriginWait(origins.clientPool()),
+                new HubHeadCache(origins.settings().reuseAuthorization(), System::nanoTime),
                 new MirrorUsers(settings.users()));
     }
 }

@@ -32,7 +32,7 @@ record HttpMirrorHandler(
         Supplier<FetchRequests> group,
         StoredResponses stored,
         OriginWait originWait,
-        HubChecks hubChecks,
+        HubHeadCache hubChecks,
         MirrorUsers users)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
@@ -43,10 +43,10 @@ record HttpMirrorHandler(
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         Optional<URI> uri = mirrored.resolve(exchange.uri());
-        if (!onlyReads(exchange)) {
+        if (!isReadOnly(exchange)) {
             exchange.responseHeaders().set("Allow", "GET, HEAD");
             reject(exchange, Status.METHOD_NOT_ALLOWED, "the mirror is read-only; send this request to the origin");
-        } else if (!Loopback.isHostOf(exchange)) {
+        } else if (!Loopback.hasLoopbackHost(exchange)) {
             reject(exchange, Status.FORBIDDEN, "the mirror is not a proxy; address it as 127.0.0.1 or localhost");
         } else if (Loopback.isFromNode(exchange)) {
             reject(
@@ -66,10 +66,10 @@ record HttpMirrorHandler(
         }
     }
 
-    private static boolean onlyReads(HttpExchange exchange) {
+    private static boolean isReadOnly(HttpExchange exchange) {
         String path = exchange.uri().getRawPath();
         return exchange.method().equals("POST")
-                ? HubListing.isQueryAt(path) || NPM_AUDIT.matcher(path).matches()
+                ? HubListing.isPathsInfo(path) || NPM_AUDIT.matcher(path).matches()
                 : exchange.method().equals("GET") || exchange.isHead();
     }
 

@@ -19,13 +19,13 @@ final class HubListing {
 
     private HubListing() {}
 
-    static boolean isAt(String path) {
+    static boolean isListingPath(String path) {
         // The listings of buckets stay unchanged, because their files are available only from Xet.
-        return PATH.matcher(path).lookingAt() || (isQueryAt(path) && !path.startsWith("/api/buckets/"));
+        return PATH.matcher(path).lookingAt() || (isPathsInfo(path) && !path.startsWith("/api/buckets/"));
     }
 
     /** Returns whether a POST to this percent-encoded path only lists files. */
-    static boolean isQueryAt(String path) {
+    static boolean isPathsInfo(String path) {
         return PATHS_INFO.matcher(path).matches();
     }
 

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
@@ -29,7 +29,7 @@ final class HubRedirect {
         return agent.contains("hf_hub/") || agent.contains("huggingface_hub/");
     }
 
-    static boolean isRedirectToFile(OriginAnswer answer) {
+    static boolean isRedirectToFile(OriginResponse answer) {
         return describesFile(answer.responses().get(answer.responses().size() - 1));
     }
 
@@ -41,7 +41,7 @@ final class HubRedirect {
     }
 
     /** Responds with the file's metadata in place of the redirect's own. */
-    static void send(OriginAnswer redirect, MirroredResponse response) throws IOException {
+    static void send(OriginResponse redirect, MirroredResponse response) throws IOException {
         ResponseHead head = MirroredHeaders.ofResponse(redirect);
         Map<String, List<String>> fields = new TreeMap<>(head.headers());
         fields.keySet().removeIf(name -> name.startsWith("Content-") || name.equals("ETag"));

@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 final class MirrorLinks {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorLinks.class);
     private static final int REPORTED_SERVERS_MAX = 32;
-    private static final int VERSION_CHARS = 8;
+    private static final int HASH_CHARS = 8;
 
     private final int port;
 
     /** The origins' base URLs by port, each with a trailing slash. This port comes first, because the client's login is valid for it. */
     private final Map<Integer, HttpUrl> bases = new LinkedHashMap<>();
 
-    private final String version;
+    private final String configHash;
     private final Set<String> reportedServers = new HashSet<>();
 
     MirrorLinks(SortedMap<Integer, MirroredOrigin> origins, int port) {
@@ -34,12 +34,12 @@ final class MirrorLinks {
                 .sorted(Comparator.comparing(entry -> entry.getKey() != port))
                 .forEachOrdered(entry ->
                         bases.put(entry.getKey(), HttpUrl.parse(entry.getValue().base() + "/")));
-        this.version = Sha256.hex(bases.toString()).substring(0, VERSION_CHARS);
+        this.configHash = Sha256.hex(bases.toString()).substring(0, HASH_CHARS);
     }
 
     /** A hash of the configured origins, which is appended to entity tags so that clients do not keep outdated links. */
-    String version() {
-        return version;
+    String configHash() {
+        return configHash;
     }
 
     /** Resolves a link of a page; empty if the result is not an HTTP URL. */
@@ -61,12 +61,13 @@ final class MirrorLinks {
         int hash = link.indexOf('#');
         return resolve(page, link)
                 .filter(url -> hash != 0 && url.credentials().isEmpty())
-                .map(url -> onMirror(host, url).orElseGet(() -> direct(url)) + (hash < 0 ? "" : link.substring(hash)))
+                .map(url -> mirrorUrlOf(host, url).orElseGet(() -> warnAndLinkDirectly(url))
+                        + (hash < 0 ? "" : link.substring(hash)))
                 .orElse(link);
     }
 
     /** Returns the mirror's URL for a URL of a configured origin. */
-    Optional<String> onMirror(String host, HttpUrl url) {
+    Optional<String> mirrorUrlOf(String host, HttpUrl url) {
         for (Map.Entry<Integer, HttpUrl> entry : bases.entrySet()) {
             HttpUrl base = entry.getValue();
             if (base.sharesCredentialsWith(url) && url.path().startsWith(base.path())) {
@@ -78,7 +79,7 @@ final class MirrorLinks {
         return Optional.empty();
     }
 
-    private synchronized String direct(HttpUrl url) {
+    private synchronized String warnAndLinkDirectly(HttpUrl url) {
         if (reportedServers.size() < REPORTED_SERVERS_MAX && reportedServers.add(url.server())) {
             LOG.warn(
                     "an index of {} links to {}, which bypasses the mirror; to share such files, add {} to banyan.mirror.http",

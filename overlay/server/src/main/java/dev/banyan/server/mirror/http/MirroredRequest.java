@@ -4,10 +4,10 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.CacheEntries;
 import dev.banyan.overlay.files.fetch.FetchResult;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.HubFiles;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
@@ -55,7 +55,7 @@ final class MirroredRequest {
     /** The open-ended range of a resumed download. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
 
-    private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).request());
+    private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).rangeHeader());
 
     /** The probe's statuses that are relayed. Other errors may be caused by the probe's range, so the client's own request is sent next. */
     private static final Set<Integer> FINAL_STATUSES =
@@ -65,10 +65,10 @@ final class MirroredRequest {
 
     private final HttpExchange exchange;
     private final HttpMirrorHandler mirror;
-    private final Origin origin;
+    private final OriginClient origin;
     private final OriginRequest request;
     private final MirroredResponse response;
-    private final Optional<OutageCopy> copy;
+    private final Optional<OutageCopy> outageCopy;
 
     /** Whether a hub has authorized the download, so that it needs no probe. */
     private boolean isHubFile;
@@ -80,35 +80,36 @@ final class MirroredRequest {
         this.request = new OriginRequest(HttpUrl.of(uri), MirroredHeaders.selectors(exchange), Optional.empty());
         this.response =
                 new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
-        this.copy = exchange.method().equals("POST") ? Optional.empty() : OutageCopy.of(request, response, mirror);
+        this.outageCopy =
+                exchange.method().equals("POST") ? Optional.empty() : OutageCopy.of(request, response, mirror);
     }
 
     @FunctionalInterface
-    private interface Step {
-        void accept(OriginAnswer answer) throws IOException;
+    private interface AnswerHandler {
+        void accept(OriginResponse answer) throws IOException;
     }
 
     /** @throws IOException if the origin does not respond, or the response must be aborted */
     void serve() throws IOException {
         try {
-            if (isWorthProbing() && HubFiles.isAt(request.url())) {
-                send("HEAD", Map.of(), this::onHubCheck);
+            if (isWorthProbing() && HubFiles.isHubFileUrl(request.url())) {
+                askOrigin("HEAD", Map.of(), this::onHubHead);
             }
             if (isWorthProbing() && !isHubFile && !exchange.isCommitted()) {
-                send("GET", FIRST_BYTE, this::onProbe);
+                askOrigin("GET", FIRST_BYTE, this::onProbe);
             }
             if (!exchange.isCommitted()) {
-                send(exchange.method(), rangeOrEncoding(), this::onResponse);
+                askOrigin(exchange.method(), rangeOrGzipFields(), this::onResponse);
             }
         } catch (OriginException e) {
-            if (exchange.isCommitted() || !e.isOutage() || !serveCopy()) {
+            if (exchange.isCommitted() || !e.isOutage() || !serveOutageCopy()) {
                 throw e;
             }
         }
     }
 
-    private boolean serveCopy() throws IOException {
-        return copy.isPresent() && (copy.get().serve() || serveFullMetadata());
+    private boolean serveOutageCopy() throws IOException {
+        return outageCopy.isPresent() && (outageCopy.get().serve() || serveFullMetadata());
     }
 
     /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
@@ -118,7 +119,7 @@ final class MirroredRequest {
         // caching.
         if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
                 || !accept.contains(PackageIndex.NPM_FULL)
-                || mirror.stored().local(request).isPresent()) {
+                || mirror.stored().readLocal(request).isPresent()) {
             return false;
         }
         OriginRequest full =
@@ -141,12 +142,12 @@ final class MirroredRequest {
                 || exchange.header("Range")
                         .flatMap(text -> ByteRange.parse(text, Long.MAX_VALUE))
                         .filter(range -> range.bytes() >= SHARED_BYTES_MIN
-                                || copy.filter(OutageCopy::isOfSharedFile).isPresent())
+                                || outageCopy.filter(OutageCopy::isOfSharedFile).isPresent())
                         .isPresent();
     }
 
     /** Returns the client's range fields, or else asks for gzip. Ranges and HEAD refer to the uncompressed file, as the group does. */
-    private Map<String, String> rangeOrEncoding() {
+    private Map<String, String> rangeOrGzipFields() {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
             return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
         }
@@ -156,16 +157,16 @@ final class MirroredRequest {
     }
 
     /** Sends a request and passes the response to {@code next}, unless the origin is slow and a stored response is served instead. */
-    private void send(String method, Map<String, String> fields, Step next) throws IOException {
+    private void askOrigin(String method, Map<String, String> fields, AnswerHandler next) throws IOException {
         Map<String, String> extra = response.conditions();
         extra.putAll(fields);
         extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
         extra.merge("Via", MirroredHeaders.VIA, (earlier, own) -> earlier + ", " + own);
-        OriginWait.Call call = () -> call(method, extra);
-        Optional<OriginAnswer> received =
-                copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
+        OriginWait.Call call = () -> callOrigin(method, extra);
+        Optional<OriginResponse> received =
+                outageCopy.isPresent() ? mirror.originWait().await(call, outageCopy.get()) : Optional.of(call.send());
         if (received.isPresent()) {
-            try (OriginAnswer answer = received.get()) {
+            try (OriginResponse answer = received.get()) {
                 // The handler has checked the requested server, but not the targets of redirects.
                 if (!mirror.rejectIfForbidden(
                         exchange, answer.responses().stream().skip(1).map(ResponseHead::url))) {
@@ -175,7 +176,7 @@ final class MirroredRequest {
         }
     }
 
-    private OriginAnswer call(String method, Map<String, String> extra) throws OriginException {
+    private OriginResponse callOrigin(String method, Map<String, String> extra) throws OriginException {
         if (method.equals("POST")) {
             extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Content-Type", "Content-Encoding")));
             return origin.post(request, extra, exchange.requestBody().orElseThrow());
@@ -185,28 +186,28 @@ final class MirroredRequest {
         }
         OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::describesFile);
         boolean isPlain = extra.keySet().equals(Set.of("Via"));
-        OriginAnswer answer =
-                isPlain ? mirror.hubChecks().head(request, HubChecks.Step.of(exchange), head) : head.send();
+        OriginResponse answer =
+                isPlain ? mirror.hubChecks().head(request, HubHeadCache.RequestKind.of(exchange), head) : head.send();
         if (!HubRedirect.isRedirectToFile(answer) || HubRedirect.sufficesFor(exchange)) {
             return answer;
         }
         answer.close();
-        OriginAnswer stored = origin.follow(request, answer, "HEAD", extra);
+        OriginResponse stored = origin.followRedirect(request, answer, "HEAD", extra);
         if (stored.status() != Status.FORBIDDEN || exchange.isHead()) {
             return stored;
         }
         stored.close();
         extra.putAll(FIRST_BYTE);
-        return origin.follow(request, answer, "GET", extra);
+        return origin.followRedirect(request, answer, "GET", extra);
     }
 
     /** Serves a hub's file from the group, however small: a repository's files belong together, and the hub limits the request rate. */
-    private void onHubCheck(OriginAnswer answer) throws IOException {
+    private void onHubHead(OriginResponse answer) throws IOException {
         isHubFile = (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT)
-                && HubFiles.isDescribed(request, answer.responses());
+                && HubFiles.isHubResponse(request, answer.responses());
         if (isHubFile) {
             answer.close();
-            copy.ifPresent(known -> known.observe(answer));
+            outageCopy.ifPresent(known -> known.withdrawIfOutdated(answer));
             OriginContent offered = offered(answer);
             isHubFile = offered.cacheKey().isPresent();
             if (isHubFile && offered.bytes() > 0) {
@@ -219,9 +220,9 @@ final class MirroredRequest {
      * Describes the content that the response offers. A digest that a hub states becomes the cache key only for permitted users, or if a
      * preload of the same commit has pinned the content, because anyone can create a repository that states the digest of private content.
      */
-    private OriginContent offered(OriginAnswer answer) throws IOException {
-        OriginContent plain = origin.offered(request, answer);
-        OriginContent linked = origin.linked(plain, answer);
+    private OriginContent offered(OriginResponse answer) throws IOException {
+        OriginContent plain = origin.contentOfferedBy(request, answer);
+        OriginContent linked = origin.identifyByHubDigest(plain, answer);
         String digest = linked.request().digest().orElse(null);
         if (digest == null) {
             return plain;
@@ -229,52 +230,52 @@ final class MirroredRequest {
         String commit = HubFiles.commitOf(linked.request().url()).orElseThrow();
         boolean isPinned = mirror.resources()
                 .store()
-                .filter(cache -> cache.pins().holds(cache.path(digest), commit))
+                .filter(cache -> cache.pins().isPinned(cache.path(digest), commit))
                 .isPresent();
         return isPinned || mirror.users().refusal(exchange, "cached files are").isEmpty() ? linked : plain;
     }
 
-    private void onResponse(OriginAnswer answer) throws IOException {
+    private void onResponse(OriginResponse answer) throws IOException {
         if (exchange.isHead() && HubRedirect.isRedirectToFile(answer)) {
-            copy.ifPresent(known -> known.observeLinked(answer));
+            outageCopy.ifPresent(known -> known.withdrawIfLinkChanged(answer));
             HubRedirect.send(answer, response);
             return;
         }
         // Signed URLs are often valid for GET only.
         if (exchange.isHead() && answer.status() == Status.FORBIDDEN) {
-            send("GET", FIRST_BYTE, this::onProbe);
+            askOrigin("GET", FIRST_BYTE, this::onProbe);
         }
         boolean isOutage = answer.status() >= ResponseHead.SERVER_ERROR && Status.isOutage(answer.status());
-        if (!exchange.isCommitted() && !(isOutage && serveCopy())) {
+        if (!exchange.isCommitted() && !(isOutage && serveOutageCopy())) {
             relay(answer, answer.body());
         }
     }
 
-    private void relay(OriginAnswer answer, InputStream body) throws IOException {
+    private void relay(OriginResponse answer, InputStream body) throws IOException {
         exchange.responseHeaders().set("Content-Range", answer.headers("Content-Range"));
-        try (InputStream kept = copy.isPresent() ? copy.get().keepRelayed(answer, body) : body) {
+        try (InputStream kept = outageCopy.isPresent() ? outageCopy.get().storeWhileRelaying(answer, body) : body) {
             response.send(MirroredHeaders.ofResponse(answer), Relay.length(answer), kept);
         }
     }
 
     /** Responds to the client if the probe's result allows that. Otherwise sends nothing, and the client's own request is relayed. */
-    private void onProbe(OriginAnswer probe) throws IOException {
+    private void onProbe(OriginResponse probe) throws IOException {
         if (FINAL_STATUSES.contains(probe.status())) {
             relay(probe, probe.body());
         } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
-            copy.ifPresent(known -> known.observe(probe));
-            onOffer(probe, offered(probe));
+            outageCopy.ifPresent(known -> known.withdrawIfOutdated(probe));
+            serveProbed(probe, offered(probe));
         }
     }
 
-    private static ResponseHead headOfWhole(OriginAnswer probe) {
+    private static ResponseHead wholeFileHead(OriginResponse probe) {
         return MirroredHeaders.ofResponse(probe).withStatus(Status.OK);
     }
 
-    private void onOffer(OriginAnswer probe, OriginContent offered) throws IOException {
+    private void serveProbed(OriginResponse probe, OriginContent offered) throws IOException {
         if (exchange.isHead()) {
             response.send(
-                    headOfWhole(probe),
+                    wholeFileHead(probe),
                     offered.representation().length().orElse(HttpExchange.UNKNOWN_LENGTH),
                     InputStream.nullInputStream());
         } else if (offered.cacheKey().isPresent() && offered.bytes() >= SHARED_BYTES_MIN) {
@@ -282,7 +283,7 @@ final class MirroredRequest {
             serveShared(probe, offered, offered.cacheKey().orElseThrow());
         } else if (probe.status() == Status.OK && !isSmallerCompressed(probe, offered)) {
             InputStream body = new BufferedInputStream(probe.body());
-            Optional<String> unsized = offered.representation().unsizedKey();
+            Optional<String> unsized = offered.representation().unsizedCacheKey();
             if (unsized.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
                 serveShared(probe, offered, unsized.get());
             }
@@ -293,15 +294,15 @@ final class MirroredRequest {
         }
     }
 
-    private boolean isSmallerCompressed(OriginAnswer probe, OriginContent offered) {
-        return rangeOrEncoding().containsKey("Accept-Encoding")
-                && headOfWhole(probe).elements("Vary").contains("accept-encoding")
+    private boolean isSmallerCompressed(OriginResponse probe, OriginContent offered) {
+        return rangeOrGzipFields().containsKey("Accept-Encoding")
+                && wholeFileHead(probe).headerElements("Vary").contains("accept-encoding")
                 && offered.bytes() >= SHARED_BYTES_MIN;
     }
 
-    private RangeDemand.OfFile recordDemand(String key, ByteRange range, long bytes) {
+    private RangeDemand.FileRequests recordDemand(String key, ByteRange range, long bytes) {
         String client = exchange.headers("User-Agent") + " at " + exchange.headers("Host");
-        RangeDemand.OfFile demand = DEMAND.of(client, key, bytes, System.nanoTime());
+        RangeDemand.FileRequests demand = DEMAND.of(client, key, bytes, System.nanoTime());
         // Clients that seek, such as media players, request open ranges and abandon them.
         if (exchange.header("Range").isEmpty() || !readsToEnd()) {
             demand.add(range);
@@ -309,33 +310,33 @@ final class MirroredRequest {
         return demand;
     }
 
-    private boolean isWorthFetching(OriginContent offered, String key, ByteRange range, RangeDemand.OfFile demand)
+    private boolean isWorthFetching(OriginContent offered, String key, ByteRange range, RangeDemand.FileRequests demand)
             throws InterruptedException {
         return readsToEnd()
                 || range.bytes() == offered.representation().length().orElse(Long.MAX_VALUE)
                 || new CacheEntries(mirror.group().get()).holds(key)
-                || (demand.isWhole() && fitsIntoCache(offered))
+                || (demand.wantsWholeFile() && fitsIntoCache(offered))
                 || isWorthAwaiting(offered, range, demand);
     }
 
     private boolean fitsIntoCache(OriginContent offered) {
         return mirror.resources()
                 .store()
-                .filter(cache -> cache.space().accepts(offered.bytes()))
+                .filter(cache -> cache.space().fitsLimit(offered.bytes()))
                 .isPresent();
     }
 
     /** Whether to wait for the shared download. Not if the file exceeds the cache and has a digest, as it is then read from its start. */
-    private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.OfFile demand)
+    private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.FileRequests demand)
             throws InterruptedException {
         return range.bytes() >= AWAITED_BYTES_MIN
                 && (fitsIntoCache(offered) || offered.representation().digest().isEmpty())
-                && demand.awaitWhole(System.nanoTime());
+                && demand.awaitWantsWholeFile(System.nanoTime());
     }
 
-    private byte[] requestLead(long from) throws IOException {
+    private byte[] fetchLeadBytes(long from) throws IOException {
         ByteRange lead = new ByteRange(from, from + AwaitedRange.LEAD_BYTES);
-        try (OriginAnswer answer = origin.send(request, "GET", Map.of("Range", lead.request()))) {
+        try (OriginResponse answer = origin.send(request, "GET", Map.of("Range", lead.rangeHeader()))) {
             if (answer.status() != Status.PARTIAL_CONTENT
                     || !answer.header("Content-Range").orElse("").startsWith("bytes " + from + "-")) {
                 throw new IOException("the shared download has not reached the range");
@@ -344,19 +345,19 @@ final class MirroredRequest {
         }
     }
 
-    private void serveShared(OriginAnswer probe, OriginContent offered, String key) throws IOException {
-        ResponseHead head = headOfWhole(probe);
+    private void serveShared(OriginResponse probe, OriginContent offered, String key) throws IOException {
+        ResponseHead head = wholeFileHead(probe);
         long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
         ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
-        RangeDemand.OfFile demand = recordDemand(key, range, bytes);
+        RangeDemand.FileRequests demand = recordDemand(key, range, bytes);
         try {
             if (!range.isSatisfiable() || !isWorthFetching(offered, key, range, demand)) {
                 return;
             }
             FetchedContent content = fetch(offered);
             // Content of unknown length comes from its cache entry or not at all.
-            boolean isOffered =
-                    offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
+            boolean isOffered = offered.bytes() == OriginContent.UNKNOWN_LENGTH
+                    || FetchResult.matches(content, offered.representation());
             if (content.bypassReason().isPresent() || !isOffered) {
                 return;
             }
@@ -364,13 +365,13 @@ final class MirroredRequest {
                     response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
             boolean isAhead = from > content.available();
             if (!isAhead || isWorthAwaiting(offered, range, demand)) {
-                copy.ifPresent(known -> known.keepShared(probe, key));
+                outageCopy.ifPresent(known -> known.storeShared(probe, key));
                 response.send(
                         head,
                         content,
                         0,
                         body -> isAhead
-                                ? new AwaitedRange(body, () -> requestLead(from), AwaitedRange.BYTE_INTERVAL)
+                                ? new AwaitedRange(body, () -> fetchLeadBytes(from), AwaitedRange.BYTE_INTERVAL)
                                 : body);
             }
         } catch (IOException | ExecutionException | OverlayException e) {
@@ -391,7 +392,7 @@ final class MirroredRequest {
         try {
             CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
                     .get(
-                            offered.bytes() == OriginContent.UNKNOWN ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE,
+                            offered.bytes() == OriginContent.UNKNOWN_LENGTH ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE,
                             TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new IOException("its length is unknown, and its shared download is not complete yet", e);

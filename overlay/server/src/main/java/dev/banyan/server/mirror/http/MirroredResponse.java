@@ -27,25 +27,25 @@ import java.util.zip.GZIPInputStream;
  * @param index the kind of package index that the client expects, whose links are rewritten; empty for an ordinary file
  */
 record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
-    private static final List<String> OF_ORIGINAL_BYTES =
+    private static final List<String> STALE_AFTER_REWRITE =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
 
     /** Returns a mutable map of the client's preconditions, in terms of the origin's validators. */
     Map<String, String> conditions() {
-        Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONS);
+        Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONAL_FIELDS);
         if (index.isPresent()) {
             // Only the entity tag's suffix shows that the client's copy has the current links.
             conditions.remove("If-Modified-Since");
-            if (!conditions.getOrDefault("If-None-Match", "").contains(tagSuffix())) {
+            if (!conditions.getOrDefault("If-None-Match", "").contains(etagSuffix())) {
                 conditions.remove("If-None-Match");
             }
-            conditions.replaceAll((name, value) -> value.replace(tagSuffix(), "\""));
+            conditions.replaceAll((name, value) -> value.replace(etagSuffix(), "\""));
         }
         return conditions;
     }
 
-    private String tagSuffix() {
-        return "-" + links.version() + "\"";
+    private String etagSuffix() {
+        return "-" + links.configHash() + "\"";
     }
 
     /** Returns the client's range, unless it is to be ignored for this content. */
@@ -71,7 +71,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         Optional<ByteRange> asked = range(head, bytes);
         ByteRange range = asked.orElse(new ByteRange(0, bytes));
         if (asked.isPresent() && !range.isSatisfiable()) {
-            exchange.responseHeaders().set("Content-Range", range.response(bytes));
+            exchange.responseHeaders().set("Content-Range", range.contentRangeHeader(bytes));
             exchange.respond(Status.RANGE_NOT_SATISFIABLE, 0);
             return;
         }
@@ -80,7 +80,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             peek(body, 1);
             exchange.responseHeaders()
                     .set(MirroredHeaders.SOURCE, content.from().name());
-            asked.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.response(bytes)));
+            asked.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.contentRangeHeader(bytes)));
             send(asked.isPresent() ? head.withStatus(Status.PARTIAL_CONTENT) : head, range.bytes(), body);
         }
     }
@@ -92,7 +92,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
      */
     void send(ResponseHead head, long bytes, InputStream body) throws IOException {
         setFields(head);
-        if (index.isPresent() && index.get().isIn(head)) {
+        if (index.isPresent() && index.get().hasFormatOf(head)) {
             sendIndex(index.get(), head, body);
             return;
         }
@@ -123,7 +123,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             throw new IOException(
                     "the index " + head.url() + " has the encoding '" + encoding + "', which was not requested");
         }
-        OF_ORIGINAL_BYTES.forEach(exchange.responseHeaders()::remove);
+        STALE_AFTER_REWRITE.forEach(exchange.responseHeaders()::remove);
         exchange.respond(head.status(), HttpExchange.UNKNOWN_LENGTH);
         if (exchange.isHead()) {
             return;
@@ -137,7 +137,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                     page,
                     out,
                     (base, link) ->
-                            PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
+                            PackageIndex.isRewrittenByClient(agent, link) ? link : links.translate(host, base, link));
             // Decompression does not read to the end of the stream, but the page is stored only when that end is
             // reached.
             if (body.read() >= 0) {
@@ -154,10 +154,10 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         // An origin's scripts must not run in a browser as a page of this machine.
         fields.set("Content-Security-Policy", "sandbox");
         if (index.isPresent()) {
-            head.header("ETag").ifPresent(tag -> fields.set("ETag", tag.replaceFirst("\"$", tagSuffix())));
+            head.header("ETag").ifPresent(tag -> fields.set("ETag", tag.replaceFirst("\"$", etagSuffix())));
         }
         fields.remove("Link");
-        ResponseHead.nextPage(head.lines("Link"))
+        ResponseHead.nextPage(head.headerLines("Link"))
                 .ifPresent(link -> fields.set("Link", "<" + nextPage(head.url(), link) + ">; rel=\"next\""));
     }
 
@@ -165,7 +165,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     private String nextPage(HttpUrl page, String link) {
         int samePath = link.indexOf(exchange.uri().getRawPath() + "?");
         return MirrorLinks.resolve(page, link)
-                .flatMap(url -> links.onMirror(host(), url))
+                .flatMap(url -> links.mirrorUrlOf(host(), url))
                 .orElseGet(() -> samePath >= 0 && samePath < link.indexOf('?')
                         ? "http://" + host() + link.substring(samePath)
                         : link);

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class OriginWait {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
 
     /** An older failure says nothing about the origin's present state. */
-    private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
+    private static final Duration FAILURE_MEMORY = Duration.ofMinutes(2);
 
     /** Limits the overdue requests. Each holds a thread until it times out, even after its client has been served. */
     private static final int OVERDUE_MAX = 16;
@@ -38,7 +38,7 @@ final class OriginWait {
 
     @FunctionalInterface
     interface Call {
-        OriginAnswer send() throws OriginException;
+        OriginResponse send() throws OriginException;
     }
 
     private final Executor threads;
@@ -54,15 +54,15 @@ final class OriginWait {
     }
 
     /** Returns the origin's response; empty if the copy was served instead. */
-    Optional<OriginAnswer> await(Call call, OutageCopy copy) throws IOException {
+    Optional<OriginResponse> await(Call call, OutageCopy copy) throws IOException {
         boolean isAtLimit =
                 overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - sentNanos < RETRY_INTERVAL.toNanos();
-        if (isAtLimit && serve(copy)) {
+        if (isAtLimit && serveCopyIfAllowed(copy)) {
             return Optional.empty();
         }
         sentNanos = System.nanoTime();
         long responsesBefore = responseCount.get();
-        CompletableFuture<OriginAnswer> answer = new CompletableFuture<>();
+        CompletableFuture<OriginResponse> answer = new CompletableFuture<>();
         try {
             threads.execute(() -> run(call, answer));
         } catch (RejectedExecutionException e) {
@@ -74,7 +74,7 @@ final class OriginWait {
             if (!isPrompt && !isAtLimit) {
                 overdueCount.incrementAndGet();
                 var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
-                if (serve(copy)) {
+                if (serveCopyIfAllowed(copy)) {
                     return Optional.empty();
                 }
             }
@@ -87,35 +87,35 @@ final class OriginWait {
             isTaken = true;
             return Optional.of(answer.join());
         } catch (CompletionException e) {
-            throw OriginException.in(e).orElseThrow(() -> e);
+            throw OriginException.findIn(e).orElseThrow(() -> e);
         } finally {
             if (!isTaken) {
                 var unused = answer.thenAccept(late -> {
                     late.close();
-                    copy.observe(late);
+                    copy.withdrawIfOutdated(late);
                 });
             }
         }
     }
 
-    private static boolean arrivesWithin(CompletableFuture<OriginAnswer> answer, Duration time) {
+    private static boolean arrivesWithin(CompletableFuture<OriginResponse> answer, Duration time) {
         return answer.handle((response, failure) -> true)
                 .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    private boolean serve(OutageCopy copy) throws IOException {
+    private boolean serveCopyIfAllowed(OutageCopy copy) throws IOException {
         return isDown() ? copy.serve() : copy.serveFresh();
     }
 
     private boolean isDown() {
-        return failedNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < FAILURE_VALID.toNanos());
+        return failedNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < FAILURE_MEMORY.toNanos());
     }
 
-    private void run(Call call, CompletableFuture<OriginAnswer> answer) {
+    private void run(Call call, CompletableFuture<OriginResponse> answer) {
         long startNanos = System.nanoTime();
         try {
-            OriginAnswer response = call.send();
+            OriginResponse response = call.send();
             responseCount.incrementAndGet();
             failedNanos = OptionalLong.empty();
             answer.complete(response);

@@ -2,7 +2,7 @@ package dev.banyan.server.mirror.http;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
@@ -38,7 +38,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
             Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
 
     /** An unchanged response is not written more often than this. */
-    private static final Duration REFRESH = Duration.ofMinutes(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     /** The query with which a hub's client lists a repository. */
     private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
@@ -53,17 +53,17 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                 : Optional.empty();
     }
 
-    private Optional<StoredResponse> local() {
-        return mirror.stored().local(request);
+    private Optional<StoredResponse> readStored() {
+        return mirror.stored().readLocal(request);
     }
 
     /** Returns whether this URL was last served from the group. */
     boolean isOfSharedFile() {
-        return local().filter(known -> !known.contentKey().isEmpty()).isPresent();
+        return readStored().filter(known -> !known.contentKey().isEmpty()).isPresent();
     }
 
     /** Invalidates the stored response unless the origin's new response confirms it, or is an error that proves nothing. Thread-safe. */
-    void observe(OriginAnswer answer) {
+    void withdrawIfOutdated(OriginResponse answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
             return;
@@ -71,7 +71,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         long now = System.currentTimeMillis();
         boolean isAllowed = (STORED_STATUSES.contains(status) || CONFIRMING_STATUSES.contains(status))
                 && freshness(answer, now).isUsableAt(now);
-        boolean withdraws = local().map(known -> known.freshness().isUsableAt(now)
+        boolean withdraws = readStored()
+                .map(known -> known.freshness().isUsableAt(now)
                         && !(isAllowed && known.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
                 .orElse(!isAllowed);
         if (withdraws) {
@@ -79,16 +80,17 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         }
     }
 
-    /** Like {@link #observe}, for a {@link HubRedirect} that was not followed. */
-    void observeLinked(OriginAnswer redirect) {
-        if (local().filter(known ->
+    /** Like {@link #withdrawIfOutdated}, for a {@link HubRedirect} that was not followed. */
+    void withdrawIfLinkChanged(OriginResponse redirect) {
+        if (readStored()
+                .filter(known ->
                         !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
                 .isPresent()) {
-            observe(redirect);
+            withdrawIfOutdated(redirect);
         }
     }
 
-    private Freshness freshness(OriginAnswer answer, long now) {
+    private Freshness freshness(OriginResponse answer, long now) {
         // Only redirect targets are checked: of() has excluded a client certificate for the requested server.
         boolean hasCertificate = answer.responses().stream()
                 .skip(1)
@@ -98,26 +100,26 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     /** Stores a successful response whose whole body the group has under this key. */
-    void keepShared(OriginAnswer answer, String contentKey) {
-        update(answer, Status.OK, contentKey)
+    void storeShared(OriginResponse answer, String contentKey) {
+        prepareUpdate(answer, Status.OK, contentKey)
                 .ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
     }
 
     /** Returns the body of a relayed response, which is stored as it is read. */
-    InputStream keepRelayed(OriginAnswer answer, InputStream body) {
+    InputStream storeWhileRelaying(OriginResponse answer, InputStream body) {
         // A body that ends with its connection may be truncated.
         boolean hasEnd = answer.contentLength().isPresent()
                 || answer.header("Transfer-Encoding").isPresent();
         // Some servers send a range with the status 200 and no Content-Range.
         boolean mayBePart = response.exchange().header("Range").isPresent();
-        return update(answer, answer.status(), "")
+        return prepareUpdate(answer, answer.status(), "")
                 .filter(update -> hasEnd && !mayBePart && !response.exchange().isHead())
                 .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
                 .orElse(body);
     }
 
-    private Optional<StoredResponse> update(OriginAnswer answer, int status, String contentKey) {
-        observe(answer);
+    private Optional<StoredResponse> prepareUpdate(OriginResponse answer, int status, String contentKey) {
+        withdrawIfOutdated(answer);
         long now = System.currentTimeMillis();
         Freshness freshness = freshness(answer, now);
         if (!STORED_STATUSES.contains(status) || !freshness.isUsableAt(now) || clientDemands("no-store")) {
@@ -126,22 +128,24 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         ResponseHead head = MirroredHeaders.ofResponse(answer).withStatus(status);
         // Only a cache key proves that the body is unchanged.
         boolean isCurrent = !contentKey.isEmpty()
-                && local().filter(known -> known.contentKey().equals(contentKey)
-                                && known.freshness().isUsableAt(now + REFRESH.toMillis())
-                                && now - known.receivedMillis() < REFRESH.toMillis())
+                && readStored()
+                        .filter(known -> known.contentKey().equals(contentKey)
+                                && known.freshness().isUsableAt(now + REFRESH_INTERVAL.toMillis())
+                                && now - known.receivedMillis() < REFRESH_INTERVAL.toMillis())
                         .isPresent();
         return isCurrent ? Optional.empty() : Optional.of(StoredResponse.of(head, now, freshness, contentKey));
     }
 
     private boolean clientDemands(String directive) {
-        return MirroredHeaders.demands(response.exchange(), directive);
+        return MirroredHeaders.hasCacheDirective(response.exchange(), directive);
     }
 
     /** Like {@link #serve}, for an origin that may only be slow: the response must be fresh. */
     boolean serveFresh() throws IOException {
         return !clientDemands("max-age")
                 && !clientDemands("min-fresh")
-                && local().filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
+                && readStored()
+                        .filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
                         .isPresent()
                 && serve();
     }
@@ -184,8 +188,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         boolean isInline = stored.contentKey().isEmpty();
         boolean isDecodable = (MirroredHeaders.acceptsGzip(response.exchange())
                         && response.exchange().header("Range").isEmpty())
-                || response.index().filter(index -> index.isIn(head)).isPresent();
-        if (isInline && head.elements("Content-Encoding").contains("gzip") && !isDecodable) {
+                || response.index().filter(index -> index.hasFormatOf(head)).isPresent();
+        if (isInline && head.headerElements("Content-Encoding").contains("gzip") && !isDecodable) {
             return false;
         }
         response.exchange().responseHeaders().set("Cache-Status", "banyan; hit; detail=origin-unavailable");

@@ -46,7 +46,7 @@ enum PackageIndex {
     static Optional<PackageIndex> requestedBy(HttpExchange exchange, HttpUrl url) {
         String accept = String.join(",", exchange.headers("Accept"));
         String agent = exchange.header("User-Agent").orElse("");
-        if (HubListing.isAt(exchange.uri().getRawPath())) {
+        if (HubListing.isListingPath(exchange.uri().getRawPath())) {
             return Optional.of(HUB);
         }
         if (accept.contains("application/vnd.pypi.simple.")
@@ -60,18 +60,18 @@ enum PackageIndex {
     }
 
     /** Whether the client itself redirects this link to its configured registry. Its lock file then keeps the public URL. */
-    static boolean isTranslatedBy(String userAgent, String link) {
+    static boolean isRewrittenByClient(String userAgent, String link) {
         return link.startsWith(MirroredOrigin.NPM_REGISTRY + "/")
                 && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
     }
 
     /** Returns whether the response has a format of this index. */
-    boolean isIn(ResponseHead response) {
+    boolean hasFormatOf(ResponseHead response) {
         return response.isWhole() && (hasType(response, "json") || (this == PYTHON && hasType(response, "html")));
     }
 
     private static boolean hasType(ResponseHead response, String format) {
-        return response.elements("Content-Type").stream().anyMatch(type -> type.contains(format));
+        return response.headerElements("Content-Type").stream().anyMatch(type -> type.contains(format));
     }
 
     /** Copies the decoded body with translated links, and closes neither stream. */

@@ -28,14 +28,14 @@ final class RangeDemand {
     private static final Duration ARRIVAL_SPREAD = Duration.ofMillis(500);
 
     /** The least recently requested comes first. */
-    private final Map<String, OfFile> files = new LinkedHashMap<>();
+    private final Map<String, FileRequests> files = new LinkedHashMap<>();
 
     /** Returns what a client program has recently requested of the content with this cache key. */
-    synchronized OfFile of(String client, String key, long fileBytes, long nowNanos) {
+    synchronized FileRequests of(String client, String key, long fileBytes, long nowNanos) {
         String id = Sha256.hex(key + " " + client);
-        OfFile file = files.remove(id);
+        FileRequests file = files.remove(id);
         if (file == null || nowNanos - file.usedNanos > IDLE_MAX.toNanos()) {
-            file = new OfFile(fileBytes, nowNanos);
+            file = new FileRequests(fileBytes, nowNanos);
         }
         file.usedNanos = nowNanos;
         files.put(id, file);
@@ -46,8 +46,8 @@ final class RangeDemand {
     }
 
     /** One client program's requests for one file. */
-    static final class OfFile {
-        private final long startBytes;
+    static final class FileRequests {
+        private final long thresholdBytes;
         private final long createdNanos;
         private final CountDownLatch whole = new CountDownLatch(1);
 
@@ -59,8 +59,8 @@ final class RangeDemand {
         /** Guarded by the enclosing RangeDemand. */
         private long usedNanos;
 
-        private OfFile(long fileBytes, long nowNanos) {
-            this.startBytes = Math.min(START_BYTES_MAX, fileBytes / START_DIVISOR);
+        private FileRequests(long fileBytes, long nowNanos) {
+            this.thresholdBytes = Math.min(START_BYTES_MAX, fileBytes / START_DIVISOR);
             this.createdNanos = nowNanos;
         }
 
@@ -69,7 +69,7 @@ final class RangeDemand {
             while (!afterGap.isEmpty() && afterGap.firstKey() <= coveredBytes) {
                 coveredBytes = Math.max(coveredBytes, afterGap.pollFirstEntry().getValue());
             }
-            if (coveredBytes >= startBytes) {
+            if (coveredBytes >= thresholdBytes) {
                 whole.countDown();
                 afterGap.clear();
             } else if (afterGap.size() > RANGES_AFTER_GAP_MAX) {
@@ -77,12 +77,12 @@ final class RangeDemand {
             }
         }
 
-        boolean isWhole() {
+        boolean wantsWholeFile() {
             return whole.getCount() == 0;
         }
 
-        /** Like {@link #isWhole}, but waits for the requests that were sent together with the first. */
-        boolean awaitWhole(long nowNanos) throws InterruptedException {
+        /** Like {@link #wantsWholeFile}, but waits for the requests that were sent together with the first. */
+        boolean awaitWantsWholeFile(long nowNanos) throws InterruptedException {
             return whole.await(createdNanos + ARRIVAL_SPREAD.toNanos() - nowNanos, TimeUnit.NANOSECONDS);
         }
     }

@@ -22,7 +22,7 @@ public final class ErrorResponse {
 
     /** Passes on the registry's failure with its status, Retry-After and challenges. Sends 503 if there was no error status. */
     public static void send(Exchange exchange, OriginException failure, String message) throws IOException {
-        if (failure.location().isEmpty()) {
+        if (failure.redirectTarget().isEmpty()) {
             exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());
         }
         failure.retryAfter()

@@ -36,21 +36,21 @@ public record ImageName(String registry, String repository, String reference) {
         boolean isOfficial = registry.equals(DEFAULT_REGISTRY) && !repository.contains("/");
         ImageName name = new ImageName(
                 registry, isOfficial ? "library/" + repository : repository, at < 0 ? tag : rest.substring(at + 1));
-        boolean isSound = RegistryPath.parse(name.manifest().toString()).isPresent()
-                && (at < 0 || name.manifest().hasDigest());
-        if (!isSound) {
+        boolean isValid = RegistryPath.parse(name.manifestPath().toString()).isPresent()
+                && (at < 0 || name.manifestPath().hasDigest());
+        if (!isValid) {
             throw new IllegalArgumentException("'" + text
                     + "' is not a valid image name; write it as for 'docker pull', such as ghcr.io/team/app:1.2");
         }
         return name;
     }
 
-    public RegistryPath manifest() {
+    public RegistryPath manifestPath() {
         return new RegistryPath(repository, RegistryPath.MANIFESTS, reference);
     }
 
     @Override
     public String toString() {
-        return registry + "/" + repository + (manifest().hasDigest() ? "@" : ":") + reference;
+        return registry + "/" + repository + (manifestPath().hasDigest() ? "@" : ":") + reference;
     }
 }

@@ -90,17 +90,17 @@ public record Platform(String os, String osVersion, String architecture, String 
                         || (image.osVersion + ".").startsWith(osVersion + "."))) {
             return OptionalInt.empty();
         }
-        int distance = level() - image.level();
-        if (variant.equals(image.variant) || (distance > 0 && image.level() >= 0)) {
+        int distance = variantLevel() - image.variantLevel();
+        if (variant.equals(image.variant) || (distance > 0 && image.variantLevel() >= 0)) {
             return OptionalInt.of(distance);
         }
         return variant.isEmpty() || image.variant.isEmpty()
-                ? OptionalInt.of(LAST_RESORT + image.level())
+                ? OptionalInt.of(LAST_RESORT + image.variantLevel())
                 : OptionalInt.empty();
     }
 
     /** Returns a number that is higher for later variants: 0 for the baseline, and -1 for a variant that has no known order. */
-    private int level() {
+    private int variantLevel() {
         Matcher level = LEVEL.matcher(variant);
         if (!level.matches()) {
             return variant.isEmpty() ? 0 : -1;

@@ -16,7 +16,7 @@ public final class Preconditions {
     }
 
     /** Sets the entity tag for GET or HEAD. Responds with 304 or 412 and returns true if the content must not be sent. */
-    public static boolean respond(Exchange exchange, String digest) throws IOException {
+    public static boolean respondIfUnmet(Exchange exchange, String digest) throws IOException {
         exchange.responseHeaders().set("ETag", quoted(digest)).set("Docker-Content-Digest", digest);
         if (!satisfiesIfMatch(exchange, Optional.of(digest))) {
             ErrorResponse.send(exchange, Status.PRECONDITION_FAILED, "DENIED", "If-Match does not name " + digest);

@@ -24,10 +24,10 @@ final class PendingBlob extends BlockInputStream {
     /** How long a large blob waits for a background download to start. Clients wait 30 s for a response, so this is less. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** How often one read may switch to another source before it fails. */
-    private static final int CHANGES_MAX = 3;
+    private static final int SWITCHES_MAX = 3;
 
     private final PendingImages images;
     private final MemberImages member;
@@ -52,20 +52,20 @@ final class PendingBlob extends BlockInputStream {
             return local != null ? local : fromPosition(images.fetch(part.image(), part.digest()));
         }
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
-        for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL.toNanos() : 0)) {
+        for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL_INTERVAL.toNanos() : 0)) {
             // Test this first: a download stops being expected when it starts, so the reverse order could miss the
             // download.
             waits = member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
-            boolean isStarting = member.isStarting(repository);
+            boolean isStarting = member.isDownloadStarting(repository);
             InputStream local = openLocal(true);
             if (local != null || isStarting) {
                 return local;
             }
         }
-        Runnable resume = member.postpone(repository);
+        Runnable resume = member.postponeDownloads(repository);
         try {
             // A download may have started just before the postponement.
-            boolean isStarting = member.isStarting(repository);
+            boolean isStarting = member.isDownloadStarting(repository);
             InputStream local = openLocal(true);
             return local != null || isStarting ? local : fromPosition(images.fetchLarge(repository, part));
         } finally {
@@ -79,19 +79,19 @@ final class PendingBlob extends BlockInputStream {
     }
 
     private @Nullable InputStream openLocal(boolean mayWait) throws IOException {
-        Optional<Path> stored = member.served(repository).stream()
+        Optional<Path> stored = member.servedImages(repository).stream()
                 .flatMap(image -> image.blob(part.digest()).stream())
                 .findFirst();
         return stored.isPresent()
                 ? Channels.newInputStream(Files.newByteChannel(stored.get()).position(position))
-                : member.arriving(part.digest(), position, mayWait).orElse(null);
+                : member.openArrivingBlob(part.digest(), position, mayWait).orElse(null);
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         for (int changes = 0; position < part.bytes(); changes++) {
             while (source == null) {
-                LockSupport.parkNanos(POLL.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 source = open();
             }
             try {
@@ -103,7 +103,7 @@ final class PendingBlob extends BlockInputStream {
                 return count;
             } catch (IOException e) {
                 close();
-                if (changes == CHANGES_MAX) {
+                if (changes == SWITCHES_MAX) {
                     throw e;
                 }
             }

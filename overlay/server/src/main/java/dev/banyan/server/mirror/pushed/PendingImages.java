@@ -52,7 +52,7 @@ public final class PendingImages {
     record Part(String image, String digest, long bytes, boolean isManifest) {}
 
     private final MemberImages member;
-    private final Supplier<FetchRequests> group;
+    private final Supplier<FetchRequests> downloads;
 
     /** The descriptors in recently read manifests, by the digest of the manifest. */
     private final Map<String, List<Part>> partsByManifest =
@@ -64,10 +64,10 @@ public final class PendingImages {
             });
 
     /** @param blocking runs the searches that background downloads request */
-    public PendingImages(MemberImages member, Supplier<FetchRequests> group, Executor blocking) {
+    public PendingImages(MemberImages member, Supplier<FetchRequests> downloads, Executor blocking) {
         this.member = member;
-        this.group = group;
-        member.findLayersWith(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blocking));
+        this.downloads = downloads;
+        member.setLayerFinder(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blocking));
     }
 
     MemberImages member() {
@@ -125,7 +125,7 @@ public final class PendingImages {
                     if (fetches++ >= fetchesMax) {
                         throw new IOException("too many images are on their way to this member");
                     }
-                    manifest(part.image(), part.digest());
+                    fetchManifest(part.image(), part.digest());
                 } catch (IOException e) {
                     // Fetch no more manifests, because each further attempt could wait for a timeout.
                     fetches = fetchesMax;
@@ -143,13 +143,13 @@ public final class PendingImages {
     }
 
     /** Fetches and verifies a manifest, and caches its descriptors. */
-    byte[] manifest(String image, String digest) throws IOException {
-        Optional<InputStream> arrived = member.arriving(digest, 0, false);
+    byte[] fetchManifest(String image, String digest) throws IOException {
+        Optional<InputStream> arrived = member.openArrivingBlob(digest, 0, false);
         byte[] body;
         try (InputStream in = arrived.isPresent() ? arrived.get() : fetch(image, digest).stream(0)) {
             body = in.readNBytes(ManifestTypes.BYTES_MAX);
         }
-        if (!Sha256.of(body).equals(digest)) {
+        if (!Sha256.prefixedHex(body).equals(digest)) {
             throw new IOException("the manifest " + digest + " does not match its digest");
         }
         JsonNode manifest = JSON.readTree(body);
@@ -170,7 +170,11 @@ public final class PendingImages {
     /** Returns a blob or manifest from the cache, or from a member that has stored it as a part of this image. */
     FetchedContent fetch(String image, String digest) throws IOException {
         try {
-            return group.get().cached(key(image, digest)).toCompletableFuture().join();
+            return downloads
+                    .get()
+                    .cached(key(image, digest))
+                    .toCompletableFuture()
+                    .join();
         } catch (CompletionException | OverlayException e) {
             throw new IOException("no member has delivered " + digest, e);
         }
@@ -180,14 +184,14 @@ public final class PendingImages {
     FetchedContent fetchLarge(String repository, Part blob) throws IOException {
         FetchedContent content = fetch(blob.image(), blob.digest());
         if (content.from() != FetchedContent.From.STORE) {
-            CompletionStage<?> cached = group.get().ensureCached(key(blob.image(), blob.digest()));
-            Runnable resume = member.postpone(repository);
+            CompletionStage<?> cached = downloads.get().ensureCached(key(blob.image(), blob.digest()));
+            Runnable resume = member.postponeDownloads(repository);
             var unused = cached.whenComplete((done, failure) -> resume.run());
         }
         return content;
     }
 
     private static String key(String image, String digest) {
-        return CacheKeys.PUSHED + image + " " + digest;
+        return CacheKeys.PUSHED_PREFIX + image + " " + digest;
     }
 }

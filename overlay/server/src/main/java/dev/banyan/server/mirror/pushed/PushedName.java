@@ -44,7 +44,7 @@ public record PushedName(String repository, String reference) {
      *
      * @param addresses the addresses of the remote port, as {@code host:port}
      */
-    public PushedName onPort(List<String> addresses) {
+    public PushedName withoutRemoteAddress(List<String> addresses) {
         return addresses.stream()
                 .flatMap(address -> Stream.of(address, address.replaceFirst(":443$", "")))
                 .map(address -> address.replace(':', '_') + "/")

@@ -87,7 +87,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 }
                 return path.kind().equals(RegistryPath.BLOBS)
                         ? serveBlob(file, image.verify())
-                        : manifest(image, digest, file);
+                        : serveManifest(image, digest, file);
             }
         }
         List<String> lacking = candidates.stream()
@@ -96,20 +96,21 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 .distinct()
                 .toList();
         return group.isPresent()
-                ? fromGroup(group.get(), lacking, digest)
-                : lacking.contains(digest) && unavailable("this node's copy of the image is being replaced");
+                ? serveFromGroup(group.get(), lacking, digest)
+                : lacking.contains(digest) && respondUnavailable("this node's copy of the image is being replaced");
     }
 
-    private boolean fromGroup(Group source, List<String> lacking, String digest) throws IOException {
+    private boolean serveFromGroup(Group source, List<String> lacking, String digest) throws IOException {
         try {
             PendingImages.Part part = source.images().find(lacking, digest).orElse(null);
             if (part == null) {
                 return false;
             }
             if (path.kind().equals(RegistryPath.MANIFESTS)) {
-                return part.isManifest() && manifest(digest, source.images().manifest(part.image(), digest));
+                return part.isManifest()
+                        && serveManifest(digest, source.images().fetchManifest(part.image(), digest));
             }
-            long bytes = part.isManifest() ? source.images().manifest(part.image(), digest).length : part.bytes();
+            long bytes = part.isManifest() ? source.images().fetchManifest(part.image(), digest).length : part.bytes();
             if (exchange.isHead()) {
                 return serveBlob(InputStream.nullInputStream(), bytes, false, () -> {});
             }
@@ -126,38 +127,38 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         if (exchange.isCommitted() || group.isEmpty()) {
             throw cause;
         }
-        return unavailable("the image is on its way to this member, and " + cause.getMessage());
+        return respondUnavailable("the image is on its way to this member, and " + cause.getMessage());
     }
 
     private boolean respondDamaged(Runnable repair) throws IOException {
         repair.run();
-        return unavailable("this member's copy of the image is damaged, and is being replaced");
+        return respondUnavailable("this member's copy of the image is damaged, and is being replaced");
     }
 
     /** Responds with 503, and returns true. */
-    boolean unavailable(String reason) throws IOException {
+    boolean respondUnavailable(String reason) throws IOException {
         ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, reason + "; see 'banyan image status', and try again");
         return true;
     }
 
-    private boolean manifest(ServedImage image, String digest, Path file) throws IOException {
+    private boolean serveManifest(ServedImage image, String digest, Path file) throws IOException {
         if (Files.size(file) > ManifestTypes.BYTES_MAX) {
             return isRequested(image) && respondDamaged(image.verify());
         }
         byte[] body = Files.readAllBytes(file);
-        return Sha256.of(body).equals(digest) ? manifest(digest, body) : respondDamaged(image.verify());
+        return Sha256.prefixedHex(body).equals(digest) ? serveManifest(digest, body) : respondDamaged(image.verify());
     }
 
-    private boolean manifest(String digest, byte[] body) throws IOException {
-        Optional<String> type = typeOf(body);
-        if (type.isPresent() && !Preconditions.respond(exchange, digest)) {
+    private boolean serveManifest(String digest, byte[] body) throws IOException {
+        Optional<String> type = mediaTypeOf(body);
+        if (type.isPresent() && !Preconditions.respondIfUnmet(exchange, digest)) {
             exchange.responseHeaders().set("Content-Type", type.get());
             exchange.respond(Status.OK, body);
         }
         return type.isPresent();
     }
 
-    private static Optional<String> typeOf(byte[] body) {
+    private static Optional<String> mediaTypeOf(byte[] body) {
         try {
             return ManifestTypes.of(JSON.readTree(body));
         } catch (IOException e) {
@@ -179,16 +180,17 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     /** @param wasVerified whether a range may be sent without reading the whole blob */
     private boolean serveBlob(InputStream in, long blobBytes, boolean wasVerified, Runnable repair) throws IOException {
         String digest = path.reference().toLowerCase(Locale.ROOT);
-        if (blobBytes == 0 && !digest.equals(Sha256.of(new byte[0]))) {
+        if (blobBytes == 0 && !digest.equals(Sha256.prefixedHex(new byte[0]))) {
             return respondDamaged(repair);
         }
-        if (Preconditions.respond(exchange, digest)) {
+        if (Preconditions.respondIfUnmet(exchange, digest)) {
             return true;
         }
         Optional<ByteRange> requested =
                 Preconditions.range(exchange, digest).flatMap(header -> ByteRange.parse(header, blobBytes));
         ByteRange range = requested.orElseGet(() -> new ByteRange(0, blobBytes));
-        requested.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.response(blobBytes)));
+        requested.ifPresent(
+                part -> exchange.responseHeaders().set("Content-Range", part.contentRangeHeader(blobBytes)));
         if (requested.isPresent() && !range.isSatisfiable()) {
             ErrorResponse.send(exchange, Status.RANGE_NOT_SATISFIABLE, "the blob has " + blobBytes + " bytes");
             return true;
@@ -198,12 +200,13 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 .set("Accept-Ranges", "bytes");
         exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
         return exchange.isHead()
-                || copy(in, range, wasVerified && range.bytes() < blobBytes ? Optional.empty() : Optional.of(digest))
+                || sendRange(
+                        in, range, wasVerified && range.bytes() < blobBytes ? Optional.empty() : Optional.of(digest))
                 || respondDamaged(repair);
     }
 
     /** Sends a range. Returns false, and withholds its last bytes, if the whole stream does not have the expected digest. */
-    private boolean copy(InputStream in, ByteRange range, Optional<String> expected) throws IOException {
+    private boolean sendRange(InputStream in, ByteRange range, Optional<String> expected) throws IOException {
         MessageDigest digest = Sha256.create();
         InputStream source = expected.isPresent() ? new DigestInputStream(in, digest) : in;
         byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.to())];

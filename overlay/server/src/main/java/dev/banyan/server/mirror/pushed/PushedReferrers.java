@@ -38,7 +38,7 @@ record PushedReferrers(
         this(pull.exchange(), pull.path(), pull.images(), pull.group());
     }
 
-    boolean exist() {
+    boolean hasReferrers() {
         return images.stream().anyMatch(this::describesSubject);
     }
 
@@ -75,7 +75,7 @@ record PushedReferrers(
             if (descriptor != null) {
                 pageBytes += JSON.writeValueAsBytes(descriptor).length;
                 if (pageBytes > PAGE_BYTES_MAX && !page.isEmpty()) {
-                    linkAfter(page.get(page.size() - 1).path("digest").asText(), filter);
+                    setNextPageLink(page.get(page.size() - 1).path("digest").asText(), filter);
                     break;
                 }
                 page.add(descriptor);
@@ -86,7 +86,7 @@ record PushedReferrers(
         exchange.respond(Status.OK, JSON.writeValueAsBytes(index));
     }
 
-    private void linkAfter(String digest, Optional<String> filter) {
+    private void setNextPageLink(String digest, Optional<String> filter) {
         String query = filter.map(type -> "&" + ARTIFACT_TYPE + "=" + URLEncoder.encode(type, StandardCharsets.UTF_8))
                 .orElse("");
         exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
@@ -104,7 +104,7 @@ record PushedReferrers(
                 .filter(image -> image.tag().equals(AuxiliaryImages.fallbackTag(subject())))
                 .findFirst()
                 .orElse(null);
-        Optional<byte[]> listed = fallback == null ? Optional.empty() : read(fallback, fallback.digest());
+        Optional<byte[]> listed = fallback == null ? Optional.empty() : readManifest(fallback, fallback.digest());
         if (fallback != null && listed.isPresent()) {
             for (JsonNode entry : JSON.readTree(listed.get()).path("manifests")) {
                 candidates.putIfAbsent(entry.path("digest").asText(), fallback);
@@ -114,7 +114,7 @@ record PushedReferrers(
     }
 
     private Optional<ObjectNode> descriptor(ServedImage image, String digest) throws IOException {
-        Optional<byte[]> body = read(image, digest);
+        Optional<byte[]> body = readManifest(image, digest);
         if (body.isEmpty()) {
             return Optional.empty();
         }
@@ -138,16 +138,16 @@ record PushedReferrers(
     }
 
     /** Returns the bytes of a manifest; empty if it is absent or damaged. A wrong digest also starts a repair of the image. */
-    private Optional<byte[]> read(ServedImage image, String digest) throws IOException {
+    private Optional<byte[]> readManifest(ServedImage image, String digest) throws IOException {
         if (image.layout().isEmpty() && group.isPresent()) {
-            return Optional.of(group.get().images().manifest(image.digest(), digest));
+            return Optional.of(group.get().images().fetchManifest(image.digest(), digest));
         }
         Optional<Path> file = image.blob(digest);
         if (file.isEmpty() || Files.size(file.get()) > ManifestTypes.BYTES_MAX) {
             return Optional.empty();
         }
         byte[] body = Files.readAllBytes(file.get());
-        if (!Sha256.of(body).equals(digest)) {
+        if (!Sha256.prefixedHex(body).equals(digest)) {
             image.verify().run();
             return Optional.empty();
         }

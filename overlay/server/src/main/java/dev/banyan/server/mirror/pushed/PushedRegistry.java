@@ -9,7 +9,7 @@ import dev.banyan.server.mirror.config.Registry;
 import dev.banyan.server.mirror.oci.ErrorResponse;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
-import dev.banyan.server.mirror.setup.DockerDaemon;
+import dev.banyan.server.mirror.setup.DockerDaemonConfig;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
                 .map(Registry::name)
                 .or(() -> RegistryQuery.namespace(exchange).map(name -> name.toLowerCase(Locale.ROOT)))
-                .filter(name -> !Loopback.isAt(port, name));
+                .filter(name -> !Loopback.isLocalPort(port, name));
         Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
         if (registry.isPresent()) {
             if (path.isEmpty() || !isOverridden(registry.get(), path.get())) {
@@ -64,7 +64,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private boolean serve(HttpExchange exchange, String registry, RegistryPath path, boolean isOverride)
             throws IOException {
         if (path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS)) {
-            PushedPull known = pull(exchange, registry, path);
+            PushedPull known = newPull(exchange, registry, path);
             if (respondIfForbidden(exchange, known) || known.serve()) {
                 return true;
             }
@@ -76,14 +76,14 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
-        PushedPull current = pull(exchange, registry, path);
+        PushedPull current = newPull(exchange, registry, path);
         return respondIfForbidden(exchange, current)
                 || (staleReason.isPresent()
-                        ? current.unavailable(staleReason.get())
-                        : isOverride ? serveOverride(current) : current.serve() || respondUnknown(current));
+                        ? current.respondUnavailable(staleReason.get())
+                        : isOverride ? serveOverride(current) : current.serve() || respondNotFound(current));
     }
 
-    private static boolean respondUnknown(PushedPull pull) throws IOException {
+    private static boolean respondNotFound(PushedPull pull) throws IOException {
         String message = new PushedName(pull.path().name(), pull.path().reference())
                 + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
         if (pull.images().isEmpty()) {
@@ -107,7 +107,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
 
     /** Serves pushed content in place of a registry's. Declines to send an empty list of referrers, which would hide the registry's list. */
     private static boolean serveOverride(PushedPull pull) throws IOException {
-        return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).exist())
+        return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).hasReferrers())
                 && pull.serve();
     }
 
@@ -119,7 +119,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         }
         try {
             return path.name().matches("library/[^/]+")
-                    || DockerDaemon.read(Path.of("/etc"))
+                    || DockerDaemonConfig.read(Path.of("/etc"))
                             .mirrors()
                             .contains(exchange.header("Host").orElse(""));
         } catch (IOException e) {
@@ -135,12 +135,12 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
                         .anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
     }
 
-    private PushedPull pull(HttpExchange exchange, String registry, RegistryPath path) {
+    private PushedPull newPull(HttpExchange exchange, String registry, RegistryPath path) {
         String repository = PushedName.repositoryOf(registry, path.name());
         return new PushedPull(
                 exchange,
                 path,
-                pending.member().served(repository),
+                pending.member().servedImages(repository),
                 Optional.of(new PushedPull.Group(pending, repository)));
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
@@ -22,7 +22,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     private static final Set<Integer> HEAD_REFUSED = Set.of(
             Status.BAD_REQUEST, Status.FORBIDDEN, Status.NOT_FOUND, Status.METHOD_NOT_ALLOWED, Status.NOT_IMPLEMENTED);
 
-    private static final Pattern TOTAL = Pattern.compile("bytes 0-0/(\\d{1,18})");
+    private static final Pattern FIRST_BYTE_RANGE = Pattern.compile("bytes 0-0/(\\d{1,18})");
 
     @Override
     public URI uri() {
@@ -30,37 +30,38 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     }
 
     @Override
-    public boolean serveShared() throws IOException {
+    public boolean serveFromGroup() throws IOException {
         boolean hasSeveralRanges = exchange().header("Range").orElse("").contains(",");
-        return !exchange().isHead() && !hasSeveralRanges && send(false);
+        return !exchange().isHead() && !hasSeveralRanges && sendFromGroup(false);
     }
 
     @Override
     public boolean serveCached() throws IOException {
-        return send(true);
+        return sendFromGroup(true);
     }
 
     @Override
     public boolean servePublic() throws IOException {
-        return pull.client().publicImages().find(path).isPresent() && send(true);
+        return pull.client().publicImages().find(path).isPresent() && sendFromGroup(true);
     }
 
     @Override
-    public void relay(OriginAnswer answer) throws IOException {
-        if (exchange().isHead() && HEAD_REFUSED.contains(answer.status()) && headByGet()) {
+    public void relay(OriginResponse answer) throws IOException {
+        if (exchange().isHead() && HEAD_REFUSED.contains(answer.status()) && answerHeadWithGet()) {
             return;
         }
         if (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT) {
             // The storage server that a registry redirects to omits this header.
-            exchange().responseHeaders().set(Relay.DIGEST, path.reference());
+            exchange().responseHeaders().set(Relay.DIGEST_HEADER, path.reference());
         }
         Relay.send(exchange(), answer);
     }
 
     /** Answers a HEAD request with the result of a GET of the first byte. Returns false, and sends nothing, if that GET is refused. */
-    private boolean headByGet() throws IOException {
-        try (OriginAnswer first = pull.get(uri(), new ByteRange(0, 1))) {
-            Matcher total = TOTAL.matcher(first.header("Content-Range").orElse(""));
+    private boolean answerHeadWithGet() throws IOException {
+        try (OriginResponse first = pull.get(uri(), new ByteRange(0, 1))) {
+            Matcher total =
+                    FIRST_BYTE_RANGE.matcher(first.header("Content-Range").orElse(""));
             if (first.status() == Status.OK) {
                 respond(Status.OK, Relay.length(first));
             } else if (first.status() == Status.PARTIAL_CONTENT) {
@@ -70,7 +71,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         }
     }
 
-    private boolean send(boolean onlyCached) throws IOException {
+    private boolean sendFromGroup(boolean onlyCached) throws IOException {
         FetchedContent content = onlyCached ? pull.fetch(path, true) : pull.fetchBlob(path);
         if (exchange().isHead()) {
             respond(Status.OK, content.bytes());
@@ -83,7 +84,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
                 // the range.
                 return false;
             }
-            exchange().responseHeaders().set("Content-Range", asked.get().response(content.bytes()));
+            exchange().responseHeaders().set("Content-Range", asked.get().contentRangeHeader(content.bytes()));
             ErrorResponse.send(exchange(), Status.RANGE_NOT_SATISFIABLE, "the blob has " + content.bytes() + " bytes");
             return true;
         }
@@ -95,7 +96,8 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
             exchange()
                     .responseHeaders()
                     .set(MirroredHeaders.SOURCE, reader.source().name());
-            asked.ifPresent(part -> exchange().responseHeaders().set("Content-Range", part.response(content.bytes())));
+            asked.ifPresent(part ->
+                    exchange().responseHeaders().set("Content-Range", part.contentRangeHeader(content.bytes())));
             setHeaders();
             exchange()
                     .respond(
@@ -120,7 +122,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
                 .responseHeaders()
                 .set("Accept-Ranges", "bytes")
                 .set("Content-Type", "application/octet-stream")
-                .set(Relay.DIGEST, path.reference());
+                .set(Relay.DIGEST_HEADER, path.reference());
     }
 
     private HttpExchange exchange() {

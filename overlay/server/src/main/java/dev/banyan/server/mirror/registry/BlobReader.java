@@ -3,8 +3,8 @@ package dev.banyan.server.mirror.registry;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.RegistryPath;
@@ -27,11 +27,11 @@ final class BlobReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BlobReader.class);
 
     /** A range that starts at most this far beyond the downloaded bytes waits for the download. */
-    private static final long NEAR_BYTES = 256 * 1024;
+    private static final long WAIT_BYTES_MAX = 256 * 1024;
     /** A range also waits if the download reaches it within this time at its current rate. */
-    private static final Duration NEAR = Duration.ofSeconds(2);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-    private static final Duration RATE_SAMPLE = Duration.ofMillis(200);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
     /** The most range requests that resume one response. Each but the first requires progress since the previous one. */
     private static final int RESUMES_MAX = 8;
 
@@ -81,13 +81,13 @@ final class BlobReader implements Closeable {
         // The group withholds only the last bytes of a blob until it is verified. A range that stops before those bytes
         // would be unverified, so it must wait for the whole blob.
         boolean needsWhole = isUnverified && range.to() < content.bytes();
-        long needed = needsWhole ? content.bytes() : position - NEAR_BYTES;
+        long needed = needsWhole ? content.bytes() : position - WAIT_BYTES_MAX;
         boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
         try {
             if (!isOpen) {
                 stream = openGroup(needsWhole);
             }
-            return verified(buffer, readSource(buffer));
+            return updateDigest(buffer, readSource(buffer));
         } catch (IOException e) {
             throw new GroupException(e);
         }
@@ -114,7 +114,7 @@ final class BlobReader implements Closeable {
      */
     int read(byte[] buffer) throws IOException {
         try {
-            return verified(buffer, readResuming(buffer));
+            return updateDigest(buffer, readResuming(buffer));
         } catch (IOException e) {
             LOG.warn("aborting the response for {} at byte {}: {}", path, position, e.getMessage());
             throw e;
@@ -153,7 +153,7 @@ final class BlobReader implements Closeable {
         return count;
     }
 
-    private int verified(byte[] buffer, int count) throws IOException {
+    private int updateDigest(byte[] buffer, int count) throws IOException {
         if (count > 0 && digest.isPresent()) {
             digest.get().update(buffer, 0, count);
             if (position == range.to() && !Sha256.text(digest.get().digest()).equalsIgnoreCase(path.reference())) {
@@ -164,13 +164,13 @@ final class BlobReader implements Closeable {
     }
 
     /**
-     * Returns whether the download, at its current rate, has {@code needed} bytes within {@link #NEAR}. A lazy pull, which first
+     * Returns whether the download, at its current rate, has {@code needed} bytes within {@link #WAIT_MAX}. A lazy pull, which first
      * reads the end of a layer, must not wait for a slow download, but parallel range requests should share a fast one.
      */
     private boolean arrivesSoon(long needed) {
         long available = content.available();
-        for (long samples = NEAR.dividedBy(RATE_SAMPLE); available < needed; samples--) {
-            LockSupport.parkNanos(RATE_SAMPLE.toNanos());
+        for (long samples = WAIT_MAX.dividedBy(SAMPLE_INTERVAL); available < needed; samples--) {
+            LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
             long before = available;
             available = content.available();
             if (needed - available > Math.max(0, available - before) * (samples - 1)) {
@@ -187,7 +187,7 @@ final class BlobReader implements Closeable {
      * @return false if the registry does not deliver the range
      */
     private boolean openRegistry(boolean maySkip) throws IOException {
-        OriginAnswer answer;
+        OriginResponse answer;
         try {
             answer = pull.get(pull.uri(path), new ByteRange(position, range.to()));
         } catch (OriginException e) {

@@ -49,7 +49,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
     }
 
     /** Returns the error message for a challenge that came from the target of a redirect. */
-    static String foreign(URI target) {
+    static String redirectError(URI target) {
         return "the registry redirects to " + HttpUrl.of(target).authority() + ", which requires authentication";
     }
 }

@@ -6,10 +6,10 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.Bundles;
 import dev.banyan.overlay.files.fetch.FetchRequests;
 import dev.banyan.overlay.files.fetch.FetchResources;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.Registry;
@@ -46,7 +46,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         /** The {@code Retry-After} header; empty if there is none. */
         final String retryAfter;
 
-        RefusedException(OriginAnswer answer) {
+        RefusedException(OriginResponse answer) {
             super("the registry returned " + answer.status());
             this.status = answer.status();
             this.retryAfter = answer.header("Retry-After").orElse("");
@@ -54,11 +54,11 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
     }
 
     /** Sends the cheapest request that proves read access, and returns the closed response. Blocking. */
-    static OriginAnswer check(Origin origin, OriginRequest request) throws OriginException {
+    static OriginResponse checkAccess(OriginClient origin, OriginRequest request) throws OriginException {
         boolean isManifest = MANIFEST_PATH.matcher(request.url().path()).matches();
         // Docker Hub authorizes HEAD like GET, and counts each GET of a manifest as a pull.
         boolean isCounted = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
-        OriginAnswer answer = isCounted
+        OriginResponse answer = isCounted
                 ? origin.send(request, "HEAD", Map.of())
                 : origin.send(request, "GET", Map.of("Range", "bytes=0-0"));
         answer.close();
@@ -69,7 +69,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         return answer;
     }
 
-    static boolean isGranted(OriginAnswer answer) {
+    static boolean isGranted(OriginResponse answer) {
         return answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT;
     }
 
@@ -77,14 +77,14 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         return options.onlyFromGroup()
                 ? group.get().fetch(uri, options)
-                : checked(uri, options)
+                : checkAndDescribe(uri, options)
                         .thenCompose(found -> found.map(this::fetchAuthorized)
                                 .orElseGet(() -> group.get().fetch(uri, options)));
     }
 
     @Override
     public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
-        return checked(uri, options).thenCompose(found -> {
+        return checkAndDescribe(uri, options).thenCompose(found -> {
             if (found.isEmpty()) {
                 return group.get().fetchOfLength(uri, options, bytes);
             }
@@ -113,31 +113,31 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
      * Checks this client's access, and returns the closed response. If this node has been assigned to download the blob for
      * the group as part of a bundle, one GET of the whole blob is both the check and the download.
      */
-    private OriginAnswer checkOrDownload(OriginRequest request) throws IOException {
+    private OriginResponse checkOrDownload(OriginRequest request) throws IOException {
         Optional<Bundles> bundles = bundles();
         Optional<Bundles.PartDownload> leased =
                 bundles.isPresent() && request.digest().isPresent()
                         ? bundles.get().beginDownload(request.digest().get())
                         : Optional.empty();
         if (leased.isEmpty()) {
-            return check(origins.origin(), request);
+            return checkAccess(origins.origin(), request);
         }
         try (Bundles.PartDownload download = leased.get();
-                OriginAnswer answer = origins.origin().send(request, "GET", Map.of())) {
+                OriginResponse answer = origins.origin().send(request, "GET", Map.of())) {
             if (answer.status() == Status.OK) {
-                download.store(origins.origin().opened(request, answer));
+                download.store(origins.origin().toContentAndBody(request, answer));
             }
             return answer;
         }
     }
 
     /** Checks access, and completes with the content's description; empty if access is granted without a usable description. */
-    private CompletionStage<Optional<OriginContent>> checked(URI uri, FetchOptions options) {
-        return CompletableFuture.completedFuture(Origin.request(uri, options))
+    private CompletionStage<Optional<OriginContent>> checkAndDescribe(URI uri, FetchOptions options) {
+        return CompletableFuture.completedFuture(OriginClient.request(uri, options))
                 .thenApplyAsync(
                         request -> {
                             try {
-                                OriginAnswer answer = checkOrDownload(request);
+                                OriginResponse answer = checkOrDownload(request);
                                 publicImages.observe(request, answer);
                                 if (!isGranted(answer)) {
                                     throw new RefusedException(answer);
@@ -151,6 +151,6 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                                 throw new CompletionException(e);
                             }
                         },
-                        origins.blocking());
+                        origins.clientPool());
     }
 }

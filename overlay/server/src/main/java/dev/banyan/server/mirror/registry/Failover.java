@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Status;
@@ -38,17 +38,17 @@ final class Failover {
     private final Pull pull;
     private final HttpExchange exchange;
     private final Resource resource;
-    private final boolean withoutOrigin;
+    private final boolean serveWithoutOrigin;
 
     private boolean hasTriedCache;
     /** Where the registry redirected the client's own request, if this node could not follow. */
     private Optional<URI> redirect = Optional.empty();
 
-    Failover(Pull pull, Resource resource, boolean withoutOrigin) {
+    Failover(Pull pull, Resource resource, boolean serveWithoutOrigin) {
         this.pull = pull;
         this.exchange = pull.exchange();
         this.resource = resource;
-        this.withoutOrigin = withoutOrigin;
+        this.serveWithoutOrigin = serveWithoutOrigin;
     }
 
     /** @throws IOException if the response must be aborted */
@@ -70,11 +70,11 @@ final class Failover {
     }
 
     private void serveResponsive() throws IOException {
-        pull.limitWait(withoutOrigin ? Optional.of(STALLED_AFTER) : Optional.empty());
+        pull.limitWait(serveWithoutOrigin ? Optional.of(STALLED_AFTER) : Optional.empty());
         try {
             serveFromRegistry();
         } catch (Pull.StalledException e) {
-            pull.client().health().stalled();
+            pull.client().health().recordStall();
             serveUnresponsive();
         }
     }
@@ -99,13 +99,13 @@ final class Failover {
     }
 
     private void serveFromRegistry() throws IOException {
-        if (serveShared()) {
+        if (tryServeFromGroup()) {
             return;
         }
-        try (OriginAnswer answer = forward()) {
-            boolean isRegistry = Origin.isSameServer(resource.uri(), answer.uri());
+        try (OriginResponse answer = forward()) {
+            boolean isRegistry = OriginClient.isSameServer(resource.uri(), answer.uri());
             if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
-                leaveToClient(answer.uri());
+                handleForeignChallenge(answer.uri());
             } else if (!Status.isOutage(answer.status())
                     || !serveCached("the registry returned " + answer.status(), answer.status())) {
                 exchange.responseHeaders().set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
@@ -118,7 +118,7 @@ final class Failover {
      * Podman requests its token for the repository name that it knows, which lacks the project in the registry's API path.
      * Podman adopts the registry's scope only if the challenge has the error {@code insufficient_scope}.
      */
-    private List<String> challenges(OriginAnswer answer) {
+    private List<String> challenges(OriginResponse answer) {
         List<String> fields = answer.headers("WWW-Authenticate");
         boolean lacksProject = pull.registry().hasApiPath()
                 && RegistryQuery.namespace(exchange).isEmpty();
@@ -131,8 +131,8 @@ final class Failover {
      * Handles a redirect to a second registry that requires a token. That challenge is not relayed: the client would answer with the
      * first registry's password, and the token would not be forwarded across the redirect.
      */
-    private void leaveToClient(URI target) throws IOException {
-        String message = Challenge.foreign(target) + "; mirror that registry instead";
+    private void handleForeignChallenge(URI target) throws IOException {
+        String message = Challenge.redirectError(target) + "; mirror that registry instead";
         pull.client().warn(message);
         if (resource instanceof Blob) {
             redirect(target);
@@ -146,9 +146,9 @@ final class Failover {
         exchange.respond(Status.TEMPORARY_REDIRECT, 0);
     }
 
-    private boolean serveShared() throws IOException {
+    private boolean tryServeFromGroup() throws IOException {
         try {
-            return resource.serveShared();
+            return resource.serveFromGroup();
         } catch (GroupException | OriginException e) {
             if (exchange.isCommitted()) {
                 throw e;
@@ -156,8 +156,8 @@ final class Failover {
             if (e.getCause() instanceof CheckedDownloads.RefusedException refusal) {
                 return honourDelay(refusal);
             }
-            Optional<OriginException> origin = OriginException.in(e);
-            if (origin.isPresent() && !isWorthRepeating(origin.get())) {
+            Optional<OriginException> origin = OriginException.findIn(e);
+            if (origin.isPresent() && !isWorthForwarding(origin.get())) {
                 throw origin.get();
             }
             if (origin.isEmpty()) {
@@ -183,19 +183,19 @@ final class Failover {
      * Whether to forward the client's request after the mirror's own request (often a HEAD) has failed. It may still succeed, but
      * must not ignore a delay that the registry asked for, or double a timeout that the user set.
      */
-    private static boolean isWorthRepeating(OriginException failure) {
+    private static boolean isWorthForwarding(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
         boolean asksToWait = failure.isOutage() && failure.retryAfter().isPresent();
-        return !asksToWait && (!isTimeout || failure.location().isPresent());
+        return !asksToWait && (!isTimeout || failure.redirectTarget().isPresent());
     }
 
-    private OriginAnswer forward() throws IOException {
+    private OriginResponse forward() throws IOException {
         try {
             return pull.forward(resource.uri());
         } catch (OriginException e) {
             // Redirect only for blobs: the client verifies their digests even if it skips TLS checks for an insecure
             // mirror.
-            redirect = e.location().filter(location -> resource instanceof Blob);
+            redirect = e.redirectTarget().filter(location -> resource instanceof Blob);
             throw e;
         }
     }
@@ -204,19 +204,19 @@ final class Failover {
     private boolean serveCached(String outage, int status) throws IOException {
         // A rate limit is no outage: it affects only this client, which may get the current tag from another host.
         boolean isAllowed =
-                withoutOrigin || (pull.client().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
-        if (!isAllowed || hasTriedCache || MirroredHeaders.demands(exchange, "no-cache")) {
+                serveWithoutOrigin || (pull.client().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
+        if (!isAllowed || hasTriedCache || MirroredHeaders.hasCacheDirective(exchange, "no-cache")) {
             return false;
         }
         hasTriedCache = true;
         pull.limitWait(Optional.empty());
         pull.client()
                 .warn(outage
-                        + (withoutOrigin
+                        + (serveWithoutOrigin
                                 ? "; serving cached content without authorization"
                                 : "; serving only cached public images"));
         try {
-            return withoutOrigin ? resource.serveCached() : resource.servePublic();
+            return serveWithoutOrigin ? resource.serveCached() : resource.servePublic();
         } catch (GroupException e) {
             if (exchange.isCommitted()) {
                 throw e;
@@ -238,14 +238,14 @@ final class Failover {
     }
 
     private String advice(OriginException failure) {
-        if (failure.isPlainHttp() && failure.location().isEmpty()) {
+        if (failure.isTlsUnsupported() && failure.redirectTarget().isEmpty()) {
             return "; for a registry without TLS, write http:// before its name in banyan.mirror";
         }
         return failure.isOutage() && redirect.isEmpty() ? outageAdvice() : "";
     }
 
     private String outageAdvice() {
-        return withoutOrigin
+        return serveWithoutOrigin
                 ? "; no member has this content cached"
                 : "; set banyan.mirror.serve-without-origin = on to serve all cached images during an outage, to root and banyan.mirror.users";
     }

@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 final class ImageLayers {
     private static final int IMAGES_MAX = 64;
     private static final int LAYERS_MAX = 1024;
-    private static final Duration REMEMBERED = Duration.ofMinutes(10);
+    private static final Duration RETENTION = Duration.ofMinutes(10);
 
     /** Together, these bound the wasted downloads if a client stops. */
     private static final int READ_AHEAD_LAYERS = 32;
@@ -33,7 +33,7 @@ final class ImageLayers {
     private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
 
     /** Without read-ahead, bundles start after this many consecutive layers. A client that requests fewer may already have the others. */
-    private static final int RUN_MIN = 4;
+    private static final int CONSECUTIVE_MIN = 4;
 
     /** Without read-ahead, a bundle starts when the client is at most this many layers before it. */
     private static final int BUNDLE_LEAD_LAYERS = 12;
@@ -131,18 +131,18 @@ final class ImageLayers {
         return path.hasDigest() && !isForeign && bytes > 0 ? Optional.of(new Layer(path, bytes)) : Optional.empty();
     }
 
-    /** Records a request that is not yet authorized. Returns the result of {@link #granted} if these credentials read the manifest. */
+    /** Records a request that is not yet authorized. Returns the result of {@link #onGranted} if these credentials read the manifest. */
     synchronized List<Layer> requested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
             return List.of();
         }
         image.requested.set(image.indexOf(blob));
-        return image.client.equals(Sha256.hex(credentials)) ? granted(blob) : List.of();
+        return image.client.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
     }
 
     /** Starts the bundles that follow an authorized request. Returns the layers to read ahead, each once per pull of the manifest. */
-    synchronized List<Layer> granted(RegistryPath blob) {
+    synchronized List<Layer> onGranted(RegistryPath blob) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
             return List.of();
@@ -165,7 +165,7 @@ final class ImageLayers {
         }
         int next = image.requested.nextClearBit(current);
         int run = next - image.requested.previousClearBit(current) - 1;
-        if (run >= RUN_MIN) {
+        if (run >= CONSECUTIVE_MIN) {
             startBundles(image, next, next + Math.min(run, BUNDLE_LEAD_LAYERS));
         }
         return List.of();
@@ -188,7 +188,7 @@ final class ImageLayers {
 
     private Optional<Image> imageOf(RegistryPath blob) {
         long nowNanos = nanoClock.getAsLong();
-        images.removeIf(image -> nowNanos - image.servedNanos >= REMEMBERED.toNanos());
+        images.removeIf(image -> nowNanos - image.servedNanos >= RETENTION.toNanos());
         return images.stream().filter(image -> image.indexes.containsKey(blob)).findFirst();
     }
 }

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
@@ -33,7 +33,7 @@ public final class ImageRegistry {
     /** The limit of indexes nested in an image's index. */
     private static final int NESTED_MAX = 64;
 
-    private static final String UNKNOWN = "unknown";
+    private static final String ATTESTATION_OS = "unknown";
 
     /**
      * A manifest or blob of an image.
@@ -72,7 +72,7 @@ public final class ImageRegistry {
      * @param stored consulted if the registry asks for credentials and the headers have no password
      */
     public static ImageRegistry of(
-            Origin origin,
+            OriginClient origin,
             ImageName image,
             MirrorSettings settings,
             Map<String, String> headers,
@@ -96,12 +96,12 @@ public final class ImageRegistry {
      */
     public Contents contents(List<Platform> platforms) throws OriginException {
         Map<RegistryPath, Optional<Long>> files = new LinkedHashMap<>();
-        Document root = add(image.manifest(), files);
+        Document root = addManifest(image.manifestPath(), files);
         List<JsonNode> entries = entriesOf(root, files);
         List<JsonNode> chosen = platforms.isEmpty() || !root.json().has("manifests")
                 ? entries
                 : platforms.stream()
-                        .flatMap(platform -> choose(entries, platform).stream())
+                        .flatMap(platform -> bestMatches(entries, platform).stream())
                         .distinct()
                         .toList();
         if (!root.json().has("manifests")) {
@@ -109,7 +109,13 @@ public final class ImageRegistry {
         }
         for (JsonNode entry : chosen) {
             if (!ManifestTypes.isOther(entry)) {
-                addBlobs(add(path(RegistryPath.MANIFESTS, entry.path("digest").asText()), files), files);
+                addBlobs(
+                        addManifest(
+                                path(
+                                        RegistryPath.MANIFESTS,
+                                        entry.path("digest").asText()),
+                                files),
+                        files);
             } else {
                 addBlob(entry, files);
             }
@@ -119,7 +125,7 @@ public final class ImageRegistry {
                 root.digest(),
                 files.entrySet().stream()
                         .map(file -> new Part(
-                                registry.at(file.getKey().toString()),
+                                registry.apiUrl(file.getKey().toString()),
                                 session.options().withDigest(file.getKey().reference()),
                                 file.getValue()))
                         .toList(),
@@ -142,14 +148,14 @@ public final class ImageRegistry {
                 throw new OverlayException(image + " has more than " + NESTED_MAX + " nested indexes");
             }
             if (!files.containsKey(nested)) {
-                entries.addAll(entriesOf(add(nested, files), files));
+                entries.addAll(entriesOf(addManifest(nested, files), files));
             }
         }
         return entries;
     }
 
     /** Returns all entries that fit best, because clients choose among them by other criteria, such as compression or a Windows build. */
-    private List<JsonNode> choose(List<JsonNode> entries, Platform platform) {
+    private List<JsonNode> bestMatches(List<JsonNode> entries, Platform platform) {
         TreeMap<Integer, List<JsonNode>> byDistance = new TreeMap<>();
         for (JsonNode entry : entries) {
             // A manifest without a platform runs on any.
@@ -173,13 +179,14 @@ public final class ImageRegistry {
     private static List<Platform> platformsOf(List<JsonNode> entries) {
         return entries.stream()
                 .map(entry -> Platform.of(entry.path("platform")))
-                .filter(platform -> !platform.os().isEmpty() && !platform.os().equals(UNKNOWN))
+                .filter(platform -> !platform.os().isEmpty() && !platform.os().equals(ATTESTATION_OS))
                 .distinct()
                 .toList();
     }
 
-    private Document add(RegistryPath manifest, Map<RegistryPath, Optional<Long>> files) throws OriginException {
-        Document document = manifest(manifest);
+    private Document addManifest(RegistryPath manifest, Map<RegistryPath, Optional<Long>> files)
+            throws OriginException {
+        Document document = fetchManifest(manifest);
         files.put(path(RegistryPath.MANIFESTS, document.digest()), Optional.of(document.bytes()));
         return document;
     }
@@ -209,14 +216,14 @@ public final class ImageRegistry {
     }
 
     /** Returns the part with a valid token. Tokens last only minutes, and downloading the earlier layers may have taken longer. */
-    public Part renewed(Part part) throws OriginException {
+    public Part withFreshToken(Part part) throws OriginException {
         session.ask(part.uri(), "HEAD").close();
         return new Part(
                 part.uri(), session.options().withDigest(part.options().digest().orElseThrow()), part.bytes());
     }
 
-    private Document manifest(RegistryPath path) throws OriginException {
-        try (OriginAnswer answer = session.ask(registry.at(path.toString()), "GET")) {
+    private Document fetchManifest(RegistryPath path) throws OriginException {
+        try (OriginResponse answer = session.ask(registry.apiUrl(path.toString()), "GET")) {
             if (answer.status() != Status.OK) {
                 throw new OverlayException("the registry returned status " + answer.status() + " for " + image
                         + (Status.isOutage(answer.status()) ? "; try again later" : "; check the name and the tag"));
@@ -226,7 +233,7 @@ public final class ImageRegistry {
                 throw new OverlayException(
                         image + " has a manifest of more than " + ManifestTypes.BYTES_MAX + " bytes");
             }
-            String digest = Sha256.of(body);
+            String digest = Sha256.prefixedHex(body);
             if (path.hasDigest() && !digest.equalsIgnoreCase(path.reference())) {
                 throw new OverlayException("the registry returned a manifest of " + image + " with the digest " + digest
                         + " instead of " + path.reference());

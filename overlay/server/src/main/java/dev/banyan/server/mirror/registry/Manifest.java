@@ -4,7 +4,7 @@ import static dev.banyan.overlay.base.json.Mappers.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.Status;
@@ -24,11 +24,11 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     @Override
-    public boolean serveShared() throws IOException {
+    public boolean serveFromGroup() throws IOException {
         if (pull.exchange().isHead()) {
             return false;
         }
-        OriginAnswer answer = pull.check(path);
+        OriginResponse answer = pull.check(path);
         Optional<Tags.Resolution> resolution = resolve(answer);
         if (!CheckedDownloads.isGranted(answer)) {
             throw new GroupException(new CheckedDownloads.RefusedException(answer));
@@ -40,21 +40,21 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                     false);
         }
         // Some registries state the digest only in response to HEAD.
-        try (OriginAnswer head = pull.head(uri())) {
+        try (OriginResponse head = pull.head(uri())) {
             resolution = resolve(head);
         }
         return resolution.isPresent() && send(resolution.get(), false);
     }
 
     @Override
-    public void relay(OriginAnswer answer) throws IOException {
+    public void relay(OriginResponse answer) throws IOException {
         resolve(answer);
         Relay.send(pull.exchange(), answer);
     }
 
     @Override
     public boolean serveCached() throws IOException {
-        Optional<Tags.Resolution> resolution = tags.last(pull.registry(), path)
+        Optional<Tags.Resolution> resolution = tags.lastKnown(pull.registry(), path)
                 .or(() -> Optional.of(new Tags.Resolution(path.reference(), "")).filter(any -> path.hasDigest()));
         return resolution.isPresent() && send(resolution.get(), true);
     }
@@ -85,13 +85,13 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     /** Reads and remembers the digest and the media type; empty if the response does not determine both. */
-    private Optional<Tags.Resolution> resolve(OriginAnswer answer) {
+    private Optional<Tags.Resolution> resolve(OriginResponse answer) {
         if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
-            pull.observe(path, answer);
+            pull.reportToPublicImages(path, answer);
         }
         String digest = path.hasDigest()
                 ? path.reference()
-                : answer.header(Relay.DIGEST).orElse("");
+                : answer.header(Relay.DIGEST_HEADER).orElse("");
         String type = answer.header("Content-Type").orElse("");
         if (!CheckedDownloads.isGranted(answer) || !byDigest(digest).hasDigest()) {
             return Optional.empty();
@@ -133,7 +133,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         pull.exchange()
                 .responseHeaders()
                 .set("Content-Type", type)
-                .set(Relay.DIGEST, resolution.digest())
+                .set(Relay.DIGEST_HEADER, resolution.digest())
                 .set(MirroredHeaders.SOURCE, content.from().name());
         pull.exchange().respond(Status.OK, body);
         return true;

@@ -29,15 +29,15 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
     private static final int ERROR_BYTES_MAX = 8192;
 
     /** Checks all mirrored registries concurrently. Blocking. */
-    public static List<MirrorProbe> all(MirrorSettings settings) {
+    public static List<MirrorProbe> probeAll(MirrorSettings settings) {
         List<CompletableFuture<MirrorProbe>> probes = new ArrayList<>();
         settings.containerdPorts()
                 .forEach((registry, port) -> probes.add(CompletableFuture.supplyAsync(
-                        () -> of(registry.name(), port), task -> new Thread(task, "banyan-mirror-probe").start())));
+                        () -> probe(registry.name(), port), task -> new Thread(task, "banyan-mirror-probe").start())));
         return probes.stream().map(CompletableFuture::join).toList();
     }
 
-    private static MirrorProbe of(String registry, int port) {
+    private static MirrorProbe probe(String registry, int port) {
         URI uri = URI.create(
                 "http://127.0.0.1:" + port + "/v2/?ns=" + URLEncoder.encode(registry, StandardCharsets.UTF_8));
         try {

@@ -11,7 +11,7 @@ record Ping(Pull pull) implements Resource {
 
     @Override
     public URI uri() {
-        return pull.registry().ping();
+        return pull.registry().pingUrl();
     }
 
     @Override

@@ -3,9 +3,9 @@ package dev.banyan.server.mirror.registry;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.FetchResources;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.TlsFiles;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
@@ -74,10 +74,10 @@ final class PublicImages {
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** The last result of an anonymous check, by the URL of the repository. Used only on the thread of {@link #checker}. */
-    private final Map<String, Access> access = new LinkedHashMap<>();
+    private final Map<String, AnonymousAccess> access = new LinkedHashMap<>();
 
     /** @param token the headers of an anonymous client; empty if the registry has refused anonymous access */
-    private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
+    private record AnonymousAccess(long sinceMillis, Optional<Map<String, String>> token) {}
 
     /** Content to which the registry has granted access. {@code length} is its required size; empty if the digest was confirmed. */
     private record Grant(String digest, String type, String length) {}
@@ -107,27 +107,28 @@ final class PublicImages {
 
     /**
      * Records the registry's response to a client. For a request by digest, a successful response must come from
-     * {@link CheckedDownloads#check}.
+     * {@link CheckedDownloads#checkAccess}.
      */
-    void observe(OriginRequest request, OriginAnswer answer) {
+    void observe(OriginRequest request, OriginResponse answer) {
         if (!isEnabled()
                 || Status.isOutage(answer.status())
                 || request.url().query().isPresent()) {
             return;
         }
         String login = request.headers().getOrDefault("Authorization", "");
-        Optional<Grant> granted = granted(request, answer);
+        Optional<Grant> granted = grantInResponse(request, answer);
         // Any forwarded header except Accept may be a credential, so the request may not be anonymous.
         if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
-            boolean isChanged = !isLatest(request) && current(request, granted).isEmpty();
-            if (isChanged && stored.local(key(request.url())).isPresent()) {
+            boolean isChanged =
+                    !isLatestTag(request) && recentRecord(request, granted).isEmpty();
+            if (isChanged && stored.readLocal(key(request.url())).isPresent()) {
                 withdraw(request);
             }
             if (isRefusal(answer) || (isChanged && granted.isPresent() && login.matches("(?i)bearer .*"))) {
                 checker.execute(() -> checkAnonymously(request));
             }
         } else if (!offersToken(answer)) {
-            update(request, answer);
+            recordAnonymous(request, answer);
         } else if (isDueForRenewal(request.url())) {
             // Check now, because the node sees no further request if the token server refuses the client.
             checker.execute(() -> checkAnonymously(request));
@@ -139,10 +140,10 @@ final class PublicImages {
         if (!resolvesTags && !path.hasDigest()) {
             return Optional.empty();
         }
-        HttpUrl url = HttpUrl.of(registry.at(path.toString()));
+        HttpUrl url = HttpUrl.of(registry.apiUrl(path.toString()));
         try (InputStream entry = cached(StoredResponses.keyOf(key(url))).stream(0)) {
-            return grantOf(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
-                    .filter(this::isOfCachedContent)
+            return grantInRecord(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
+                    .filter(this::matchesCachedLength)
                     .map(grant -> new Tags.Resolution(grant.digest(), grant.type()));
         } catch (IOException | CompletionException | OverlayException e) {
             LOG.debug("{} is not known to be public", path, e);
@@ -151,7 +152,7 @@ final class PublicImages {
     }
 
     /** Compares the granted length with the cached content, because a login page also has the status 200. */
-    private boolean isOfCachedContent(Grant grant) {
+    private boolean matchesCachedLength(Grant grant) {
         return grant.length().isEmpty()
                 || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
     }
@@ -161,15 +162,15 @@ final class PublicImages {
     }
 
     /** The tag 'latest' is never recorded: clients use it to get the current image, so an earlier digest would be a wrong result. */
-    private static boolean isLatest(OriginRequest request) {
+    private static boolean isLatestTag(OriginRequest request) {
         return request.url().lastSegment().equals("latest");
     }
 
-    private static boolean isRefusal(OriginAnswer answer) {
+    private static boolean isRefusal(OriginResponse answer) {
         return answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
     }
 
-    private static boolean offersToken(OriginAnswer answer) {
+    private static boolean offersToken(OriginResponse answer) {
         return answer.status() == Status.UNAUTHORIZED
                 && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
                         .anyMatch(one -> one.scheme().equals("bearer"));
@@ -193,7 +194,7 @@ final class PublicImages {
     }
 
     /** Returns the grant in a stored record; empty if the record has expired or was withdrawn. */
-    private Optional<Grant> grantOf(HttpUrl url, StoredResponse known) {
+    private Optional<Grant> grantInRecord(HttpUrl url, StoredResponse known) {
         boolean isValid = known.freshness().isUsableAt(System.currentTimeMillis())
                 && isYounger(known.receivedMillis(), lifetimeMillis)
                 && !stored.isWithdrawn(key(url), known)
@@ -208,8 +209,8 @@ final class PublicImages {
         return String.join("", known.fields().getOrDefault(name, List.of()));
     }
 
-    private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
-        Optional<String> confirmed = answer.header(Relay.DIGEST);
+    private Optional<Grant> grantInResponse(OriginRequest request, OriginResponse answer) {
+        Optional<String> confirmed = answer.header(Relay.DIGEST_HEADER);
         Optional<String> digest = request.digest().or(() -> confirmed).filter(RegistryPath::isDigest);
         if (digest.isEmpty()
                 || !CheckedDownloads.isGranted(answer)
@@ -232,25 +233,25 @@ final class PublicImages {
      */
     private boolean mayNeedCertificate(ResponseHead response) {
         return origins.hasClientCertificate(response.url())
-                || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
+                || response.headerElements("Cache-Control").contains(TlsFiles.CLIENT_CERTIFICATE_DIRECTIVE);
     }
 
     /** Returns this node's record if it is recent and matches the grant. An empty grant matches an expired or withdrawn record. */
-    private Optional<StoredResponse> current(OriginRequest request, Optional<Grant> granted) {
-        return stored.local(key(request.url()))
+    private Optional<StoredResponse> recentRecord(OriginRequest request, Optional<Grant> granted) {
+        return stored.readLocal(key(request.url()))
                 .filter(known -> isRecent(known.receivedMillis())
-                        && grantOf(request.url(), known).equals(granted));
+                        && grantInRecord(request.url(), known).equals(granted));
     }
 
     private boolean isDueForRenewal(HttpUrl url) {
-        return stored.local(key(url))
+        return stored.readLocal(key(url))
                 .filter(known -> !isRecent(known.receivedMillis()))
-                .flatMap(known -> grantOf(url, known))
+                .flatMap(known -> grantInRecord(url, known))
                 .isPresent();
     }
 
     /** Records the response to an anonymous request. */
-    private void update(OriginRequest request, OriginAnswer answer) {
+    private void recordAnonymous(OriginRequest request, OriginResponse answer) {
         long now = System.currentTimeMillis();
         if (isRefusal(answer)) {
             stored.withdraw(key(repository(request.url())), now);
@@ -262,10 +263,10 @@ final class PublicImages {
                 .toList();
         long expiry =
                 Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
-        Optional<Grant> granted = granted(request, answer);
-        if (granted.isEmpty() || expiry <= now || isLatest(request)) {
+        Optional<Grant> granted = grantInResponse(request, answer);
+        if (granted.isEmpty() || expiry <= now || isLatestTag(request)) {
             withdraw(request);
-        } else if (current(request, granted)
+        } else if (recentRecord(request, granted)
                 .filter(known -> known.freshness().expiryMillis() <= expiry)
                 .isEmpty()) {
             Grant grant = granted.get();
@@ -280,32 +281,32 @@ final class PublicImages {
     }
 
     private void withdraw(OriginRequest request) {
-        if (current(request, Optional.empty()).isEmpty()) {
+        if (recentRecord(request, Optional.empty()).isEmpty()) {
             stored.withdraw(key(request.url()), System.currentTimeMillis());
         }
     }
 
     private void checkAnonymously(OriginRequest request) {
         String repository = repository(request.url()).toString();
-        Access known = access.get(repository);
+        AnonymousAccess known = access.get(repository);
         if (known != null && known.token().isEmpty() && isRecent(known.sinceMillis())) {
             withdraw(request);
             return;
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Optional.ofNullable(known).flatMap(Access::token).ifPresent(headers::putAll);
+        Optional.ofNullable(known).flatMap(AnonymousAccess::token).ifPresent(headers::putAll);
         headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
         try {
-            OriginAnswer answer = checkWithToken(request, headers);
+            OriginResponse answer = checkWithToken(request, headers);
             access.put(
                     repository,
-                    new Access(
+                    new AnonymousAccess(
                             System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
             if (access.size() > REPOSITORIES_MAX) {
                 access.remove(access.keySet().iterator().next());
             }
             if (!Status.isOutage(answer.status())) {
-                update(request, answer);
+                recordAnonymous(request, answer);
             }
         } catch (OriginException | OverlayException e) {
             LOG.debug("cannot check whether {} is public", request, e);
@@ -313,13 +314,13 @@ final class PublicImages {
     }
 
     /** Checks access. If the registry refuses, puts a new anonymous token into {@code headers}, and checks again. */
-    private OriginAnswer checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
-        OriginAnswer answer = check(request, headers);
+    private OriginResponse checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
+        OriginResponse answer = check(request, headers);
         // A registry may answer an expired token with 403 and no challenge, so retry without the token.
         if (answer.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
             answer = check(request, headers);
         }
-        if (offersToken(answer) && Origin.isSameServer(registry.base(), answer.uri())) {
+        if (offersToken(answer) && OriginClient.isSameServer(registry.base(), answer.uri())) {
             Optional<String> token = RegistrySession.anonymousToken(origins, registry, answer);
             if (token.isPresent()) {
                 headers.put("Authorization", token.get());
@@ -329,7 +330,8 @@ final class PublicImages {
         return answer;
     }
 
-    private OriginAnswer check(OriginRequest request, Map<String, String> headers) throws OriginException {
-        return CheckedDownloads.check(origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
+    private OriginResponse check(OriginRequest request, Map<String, String> headers) throws OriginException {
+        return CheckedDownloads.checkAccess(
+                origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
     }
 }

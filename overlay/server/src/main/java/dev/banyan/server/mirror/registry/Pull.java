@@ -2,8 +2,8 @@ package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
@@ -60,7 +60,7 @@ final class Pull {
     /** The URL of a path at the registry, with the client's query. */
     URI uri(RegistryPath path) {
         String query = RegistryQuery.withoutNamespace(exchange);
-        return registry().at(path + (query.isEmpty() ? "" : "?" + query));
+        return registry().apiUrl(path + (query.isEmpty() ? "" : "?" + query));
     }
 
     /** Limits how long later calls wait for the registry before the response has begun; if empty, only the origin's timeouts apply. */
@@ -69,38 +69,38 @@ final class Pull {
     }
 
     /** Reports the registry's response for a tag, or its refusal, to the record of public images. */
-    void observe(RegistryPath path, OriginAnswer answer) {
+    void reportToPublicImages(RegistryPath path, OriginResponse answer) {
         client.publicImages()
-                .observe(Origin.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
+                .observe(OriginClient.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
     }
 
     /** Sends the client's own request to the registry. */
-    OriginAnswer forward(URI uri) throws IOException {
+    OriginResponse forward(URI uri) throws IOException {
         return ask(uri, exchange.method(), headers("Range", "If-None-Match"));
     }
 
-    OriginAnswer head(URI uri) throws IOException {
+    OriginResponse head(URI uri) throws IOException {
         return ask(uri, "HEAD", headers());
     }
 
     /** Asks whether the client may read a path, and returns the closed response. */
-    OriginAnswer check(RegistryPath path) throws IOException {
+    OriginResponse check(RegistryPath path) throws IOException {
         return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), unused -> {});
     }
 
     /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
-    FetchedContent fetchGranted(RegistryPath path, OriginAnswer grant) throws IOException {
+    FetchedContent fetchGranted(RegistryPath path, OriginResponse grant) throws IOException {
         return awaitShared(client.fetchGranted(uri(path), options(path), grant));
     }
 
-    OriginAnswer get(URI uri, ByteRange range) throws IOException {
+    OriginResponse get(URI uri, ByteRange range) throws IOException {
         Map<String, String> headers = headers();
-        headers.put("Range", range.request());
+        headers.put("Range", range.rangeHeader());
         return ask(uri, "GET", headers);
     }
 
-    private OriginAnswer ask(URI uri, String method, Map<String, String> headers) throws IOException {
-        return await(client.ask(uri, FetchOptions.defaults().withHeaders(headers), method), OriginAnswer::close);
+    private OriginResponse ask(URI uri, String method, Map<String, String> headers) throws IOException {
+        return await(client.ask(uri, FetchOptions.defaults().withHeaders(headers), method), OriginResponse::close);
     }
 
     /**
@@ -125,9 +125,9 @@ final class Pull {
         FetchedContent content = awaitShared(
                 bytes.isPresent()
                         ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
-                        : fetchChecked(path, () -> client.fetch(uri(path), options(path))));
+                        : fetchAndCacheCheck(path, () -> client.fetch(uri(path), options(path))));
         if (isWhole) {
-            client.layers().granted(path).forEach(this::readAhead);
+            client.layers().onGranted(path).forEach(this::readAhead);
         }
         return content;
     }
@@ -137,11 +137,11 @@ final class Pull {
         if (client.authorizations()
                 .find(authorizationKey(path), System.nanoTime())
                 .isEmpty()) {
-            var unused = fetchChecked(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
+            var unused = fetchAndCacheCheck(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
         }
     }
 
-    private CompletableFuture<FetchedContent> fetchChecked(
+    private CompletableFuture<FetchedContent> fetchAndCacheCheck(
             RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
         long startNanos = System.nanoTime();
         CompletableFuture<FetchedContent> content = request.get();

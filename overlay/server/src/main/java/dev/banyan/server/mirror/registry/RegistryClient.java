@@ -4,10 +4,10 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.FetchResources;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.files.fetch.origin.core.Representation;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -45,7 +45,7 @@ final class RegistryClient {
     private final Registry registry;
     private final FetchResources origins;
     private final GroupDownloads group;
-    private final Authorizations authorizations;
+    private final AuthorizationCache authorizations;
     private final PublicImages publicImages;
     private final ImageLayers layers;
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
@@ -54,22 +54,22 @@ final class RegistryClient {
     private final AtomicLong requestCount = new AtomicLong();
     private long nextWarningNanos = System.nanoTime();
 
-    /** @param reuse how long the registry's permission to read a blob is reused */
+    /** @param reuseTime how long the registry's permission to read a blob is reused */
     RegistryClient(
             Registry registry,
             FetchResources origins,
             GroupDownloads group,
             PublicImages publicImages,
-            Duration reuse) {
+            Duration reuseTime) {
         this.publicImages = publicImages;
-        this.authorizations = new Authorizations(reuse);
+        this.authorizations = new AuthorizationCache(reuseTime);
         this.registry = registry;
         this.origins = origins;
         this.group = group;
         this.layers = new ImageLayers(
                 System::nanoTime,
-                authorizations.areReused(),
-                parts -> group.bundles().ifPresent(bundles -> bundles.expect(parts)));
+                authorizations.isEnabled(),
+                parts -> group.bundles().ifPresent(bundles -> bundles.startJobFor(parts)));
     }
 
     /** Whether the node may authenticate to the registry with a certificate of its own. Blocking. */
@@ -94,7 +94,7 @@ final class RegistryClient {
         return layers;
     }
 
-    Authorizations authorizations() {
+    AuthorizationCache authorizations() {
         return authorizations;
     }
 
@@ -103,21 +103,21 @@ final class RegistryClient {
     }
 
     /** Sends a request to the registry. The future fails with an {@link OriginException} if there is no response. */
-    CompletableFuture<OriginAnswer> ask(URI uri, FetchOptions options, String method) {
-        return send(() -> origins.origin().ask(uri, options, method));
+    CompletableFuture<OriginResponse> ask(URI uri, FetchOptions options, String method) {
+        return send(() -> origins.origin().sendToUri(uri, options, method));
     }
 
-    /** Like {@link #ask}, for the request of {@link CheckedDownloads#check}. */
-    CompletableFuture<OriginAnswer> check(URI uri, FetchOptions options) {
-        return send(() -> CheckedDownloads.check(origins.origin(), Origin.request(uri, options)));
+    /** Like {@link #ask}, for the request of {@link CheckedDownloads#checkAccess}. */
+    CompletableFuture<OriginResponse> check(URI uri, FetchOptions options) {
+        return send(() -> CheckedDownloads.checkAccess(origins.origin(), OriginClient.request(uri, options)));
     }
 
     private interface Request {
-        OriginAnswer send() throws OriginException;
+        OriginResponse send() throws OriginException;
     }
 
-    private CompletableFuture<OriginAnswer> send(Request request) {
-        return tracked(() -> CompletableFuture.supplyAsync(
+    private CompletableFuture<OriginResponse> send(Request request) {
+        return limitAndTrack(() -> CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         return request.send();
@@ -125,12 +125,12 @@ final class RegistryClient {
                         throw new CompletionException(e);
                     }
                 },
-                origins.blocking()));
+                origins.clientPool()));
     }
 
     /** Like {@link #fetch}, for a manifest that the registry has just granted to this client in a {@link #check} of its digest or tag. */
-    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginAnswer grant) {
-        OriginRequest request = Origin.request(uri, options);
+    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse grant) {
+        OriginRequest request = OriginClient.request(uri, options);
         Representation found = origins.origin().describe(request, grant);
         // A body of one byte may be the requested range, sent with the status 200.
         if (found.restriction().isPresent() || found.length().orElse(0) <= 1) {
@@ -143,19 +143,19 @@ final class RegistryClient {
     /** Gets content through the group. The future fails with a {@link GroupException}. */
     CompletableFuture<FetchedContent> fetch(URI uri, FetchOptions options) {
         Supplier<CompletableFuture<FetchedContent>> request = () -> fromGroup(() -> group.fetch(uri, options));
-        return options.onlyFromGroup() ? request.get() : tracked(request);
+        return options.onlyFromGroup() ? request.get() : limitAndTrack(request);
     }
 
     /** Like {@link #fetch}, but fails without a download if the blob has another size. */
     CompletableFuture<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
-        return tracked(() -> fromGroup(() -> group.fetchOfLength(uri, options, bytes)));
+        return limitAndTrack(() -> fromGroup(() -> group.fetchOfLength(uri, options, bytes)));
     }
 
     /** Like {@link #fetch}, for a blob of known size, without asking the registry for authorization. */
     CompletableFuture<FetchedContent> fetchAuthorized(URI uri, FetchOptions options, long bytes) {
         Representation blob = new Representation(
                 OptionalLong.of(bytes), options.digest().map(Representation.ByDigest::new), Optional.empty());
-        return fromGroup(() -> group.fetchAuthorized(new OriginContent(Origin.request(uri, options), blob)));
+        return fromGroup(() -> group.fetchAuthorized(new OriginContent(OriginClient.request(uri, options), blob)));
     }
 
     private static CompletableFuture<FetchedContent> fromGroup(Supplier<CompletionStage<FetchedContent>> request) {
@@ -169,10 +169,10 @@ final class RegistryClient {
     }
 
     private CompletableFuture<?> probe() {
-        return ask(registry.ping(), FetchOptions.defaults(), "GET").thenAccept(OriginAnswer::close);
+        return ask(registry.pingUrl(), FetchOptions.defaults(), "GET").thenAccept(OriginResponse::close);
     }
 
-    private <T> CompletableFuture<T> tracked(Supplier<CompletableFuture<T>> request) {
+    private <T> CompletableFuture<T> limitAndTrack(Supplier<CompletableFuture<T>> request) {
         if (!pending.tryAcquire()) {
             return CompletableFuture.failedFuture(
                     new IOException(registry.name() + " has not responded to " + PENDING_MAX + " requests"));
@@ -188,19 +188,21 @@ final class RegistryClient {
     }
 
     private void recordOutcome(@Nullable Throwable fault, long startNanos) {
-        Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
+        Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::findIn);
         if (failure.isPresent() && isUnanswered(failure.get())) {
-            health.failed(startNanos);
+            health.recordFailure(startNanos);
         } else if (fault == null
                 || failure.isPresent()
                 || unwrap(fault).getCause() instanceof CheckedDownloads.RefusedException) {
-            health.responded();
+            health.recordResponse();
         }
     }
 
     /** Whether the registry itself, and not the target of a redirect, failed to respond. */
     private static boolean isUnanswered(OriginException failure) {
-        return failure.isOutage() && failure.status() == 0 && failure.location().isEmpty();
+        return failure.isOutage()
+                && failure.status() == 0
+                && failure.redirectTarget().isEmpty();
     }
 
     private static Throwable unwrap(Throwable fault) {

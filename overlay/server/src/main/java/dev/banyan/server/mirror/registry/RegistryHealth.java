@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 final class RegistryHealth {
     /** A failure that takes this long opens the breaker. It is also the longest time after its start for which a probe is awaited. */
-    static final Duration SLOW = Duration.ofSeconds(2);
+    static final Duration SLOW_THRESHOLD = Duration.ofSeconds(2);
     /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
@@ -32,19 +32,19 @@ final class RegistryHealth {
     }
 
     /** Records that the registry responded, with any status. */
-    synchronized void responded() {
+    synchronized void recordResponse() {
         isOpen = false;
         isDown = false;
     }
 
     /** Records that a request, which started at {@code startNanos}, got no response. */
-    synchronized void failed(long startNanos) {
-        isOpen = nanoClock.getAsLong() - startNanos >= SLOW.toNanos();
+    synchronized void recordFailure(long startNanos) {
+        isOpen = nanoClock.getAsLong() - startNanos >= SLOW_THRESHOLD.toNanos();
         isDown = isOpen;
     }
 
     /** Records that a request has been waiting for a long time, but has not failed. */
-    synchronized void stalled() {
+    synchronized void recordStall() {
         isOpen = true;
     }
 
@@ -53,7 +53,7 @@ final class RegistryHealth {
         return isDown;
     }
 
-    /** Whether a request can expect a timely outcome. Blocks for at most {@link #SLOW}, and only while the breaker is open. */
+    /** Whether a request can expect a timely outcome. Blocks for at most {@link #SLOW_THRESHOLD}, and only while the breaker is open. */
     boolean isResponsive() {
         CompletableFuture<?> pending;
         long waitNanos;
@@ -67,7 +67,7 @@ final class RegistryHealth {
                 probe = prober.get();
             }
             pending = probe;
-            waitNanos = probeStartNanos + SLOW.toNanos() - nanoClock.getAsLong();
+            waitNanos = probeStartNanos + SLOW_THRESHOLD.toNanos() - nanoClock.getAsLong();
         }
         if (waitNanos > 0) {
             pending.handle((response, fault) -> true)

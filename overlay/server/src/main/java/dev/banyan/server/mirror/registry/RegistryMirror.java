@@ -89,7 +89,7 @@ public final class RegistryMirror {
                     exchange,
                     Status.METHOD_NOT_ALLOWED,
                     "the mirror is read-only; push to the registry or to a node's remote port, or use 'banyan image push'");
-        } else if (!Loopback.isHostOf(exchange)) {
+        } else if (!Loopback.hasLoopbackHost(exchange)) {
             ErrorResponse.send(exchange, Status.FORBIDDEN, "address the mirror as 127.0.0.1 or localhost");
         } else if (Loopback.isFromNode(exchange)) {
             ErrorResponse.send(
@@ -98,11 +98,11 @@ public final class RegistryMirror {
                     "UNSUPPORTED",
                     "request loop: a registry in banyan.mirror points to a mirror");
         } else if (!pushed.serve(exchange, port)) {
-            mirror(exchange, port);
+            serveMirrored(exchange, port);
         }
     }
 
-    private void mirror(HttpExchange exchange, int port) throws IOException {
+    private void serveMirrored(HttpExchange exchange, int port) throws IOException {
         Optional<Registry> registry = registry(exchange, port);
         if (registry.isEmpty()) {
             ErrorResponse.send(

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.FetchResources;
-import dev.banyan.overlay.files.fetch.origin.Origin;
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.Registry;
@@ -33,12 +33,12 @@ final class RegistrySession {
     /** The longest {@code Retry-After} that a command waits for. */
     private static final Duration DELAY_MAX = Duration.ofMinutes(1);
 
-    private final Origin origin;
+    private final OriginClient origin;
     private final Registry registry;
-    private final Function<String, Optional<String>> stored;
+    private final Function<String, Optional<String>> storedLogins;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     /** The {@code Authorization} header that the user gave. */
-    private final Optional<String> given;
+    private final Optional<String> userAuthorization;
 
     private Optional<String> password = Optional.empty();
     /** The password is looked up only when the registry asks for it, since a credential helper may be slow or interactive. */
@@ -46,28 +46,31 @@ final class RegistrySession {
 
     /**
      * @param headers sent with every request to the registry
-     * @param stored finds the user's {@code Authorization} header for a host
+     * @param storedLogins finds the user's {@code Authorization} header for a host
      */
     RegistrySession(
-            Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
+            OriginClient origin,
+            Registry registry,
+            Map<String, String> headers,
+            Function<String, Optional<String>> storedLogins) {
         this.origin = origin;
         this.registry = registry;
-        this.stored = stored;
+        this.storedLogins = storedLogins;
         this.headers.putAll(headers);
-        this.given = Optional.ofNullable(this.headers.get(AUTHORIZATION));
+        this.userAuthorization = Optional.ofNullable(this.headers.get(AUTHORIZATION));
     }
 
     /**
      * Returns the {@code Authorization} header that a client without credentials gets for a challenge.
      * Empty if the node would present a client certificate to the token server, because that is a credential too.
      */
-    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginAnswer refusal)
+    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginResponse refusal)
             throws OriginException {
         RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), host -> Optional.empty());
         boolean hasCertificate = Challenge.parse(refusal.headers("WWW-Authenticate")).stream()
                 .filter(challenge -> challenge.scheme().equals("bearer"))
                 .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
-        return hasCertificate ? Optional.empty() : session.authorization(refusal);
+        return hasCertificate ? Optional.empty() : session.answerChallenge(refusal);
     }
 
     /** The headers of the last request, including its token. */
@@ -80,30 +83,30 @@ final class RegistrySession {
      *
      * @throws OverlayException if the registry does not grant access
      */
-    OriginAnswer ask(URI uri, String method) throws OriginException {
-        OriginAnswer answer = askWithRetries(uri, method);
+    OriginResponse ask(URI uri, String method) throws OriginException {
+        OriginResponse answer = askWithRetries(uri, method);
         if (answer.status() != Status.UNAUTHORIZED) {
             return answer;
         }
         answer.close();
-        if (!Origin.isSameServer(uri, answer.uri())) {
+        if (!OriginClient.isSameServer(uri, answer.uri())) {
             // The target of a redirect must not choose where the password goes.
-            throw new OverlayException(Challenge.foreign(answer.uri()) + "; use the image's name there");
+            throw new OverlayException(Challenge.redirectError(answer.uri()) + "; use the image's name there");
         }
-        Optional<String> authorization = authorization(answer);
-        headers.put(AUTHORIZATION, authorization.orElseThrow(this::denied));
-        OriginAnswer second = askWithRetries(uri, method);
+        Optional<String> authorization = answerChallenge(answer);
+        headers.put(AUTHORIZATION, authorization.orElseThrow(this::accessDenied));
+        OriginResponse second = askWithRetries(uri, method);
         if (second.status() == Status.UNAUTHORIZED) {
             second.close();
-            throw denied();
+            throw accessDenied();
         }
         return second;
     }
 
     /** Repeats a request for as long as the registry asks for short delays. */
-    private OriginAnswer askWithRetries(URI uri, String method) throws OriginException {
+    private OriginResponse askWithRetries(URI uri, String method) throws OriginException {
         for (int attempt = 1; ; attempt++) {
-            OriginAnswer answer = origin.ask(uri, options(), method);
+            OriginResponse answer = origin.sendToUri(uri, options(), method);
             Optional<Duration> delay = answer.retryAfter().filter(any -> Status.isOutage(answer.status()));
             if (delay.isEmpty()) {
                 return answer;
@@ -122,8 +125,8 @@ final class RegistrySession {
         }
     }
 
-    private OverlayException denied() {
-        boolean isToken = given.isPresent() && !isBasic(given.get());
+    private OverlayException accessDenied() {
+        boolean isToken = userAuthorization.isPresent() && !isBasic(userAuthorization.get());
         String login = "run 'docker login " + host() + "' or 'podman login " + host() + "'";
         if (isToken) {
             return new OverlayException(registry.name() + " rejected the token of -H, which may have expired; " + login
@@ -135,7 +138,7 @@ final class RegistrySession {
     }
 
     private String host() {
-        return registry.isAtItsName() ? registry.name() : registry.base().getRawAuthority();
+        return registry.isCanonicalServer() ? registry.name() : registry.base().getRawAuthority();
     }
 
     private static boolean isBasic(String authorization) {
@@ -145,24 +148,24 @@ final class RegistrySession {
     private Optional<String> password() {
         if (!isPasswordLookedUp) {
             isPasswordLookedUp = true;
-            password = given.filter(RegistrySession::isBasic).or(() -> stored.apply(host()));
+            password = userAuthorization.filter(RegistrySession::isBasic).or(() -> storedLogins.apply(host()));
         }
         return password;
     }
 
-    private Optional<String> authorization(OriginAnswer refusal) throws OriginException {
+    private Optional<String> answerChallenge(OriginResponse refusal) throws OriginException {
         List<Challenge> challenges = Challenge.parse(refusal.headers("WWW-Authenticate"));
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
                 // Send the password to the token server, as Docker does, but only if nobody on the network can forge
                 // the challenge or read the password.
-                boolean isTrusted = Origin.isSameServer(registry.base(), server)
+                boolean isTrusted = OriginClient.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
                 Optional<String> login = isTrusted ? password() : Optional.empty();
-                Optional<String> token = token(refusal, server, login);
+                Optional<String> token = requestToken(refusal, server, login);
                 // An outdated login must not block a public image.
-                return token.isEmpty() && login.isPresent() ? token(refusal, server, Optional.empty()) : token;
+                return token.isEmpty() && login.isPresent() ? requestToken(refusal, server, Optional.empty()) : token;
             }
         }
         return challenges.stream().anyMatch(challenge -> challenge.scheme().equals("basic"))
@@ -178,18 +181,19 @@ final class RegistrySession {
                 .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
         try {
-            return Origin.requireUri(query.isEmpty() ? realm : realm + (realm.contains("?") ? "&" : "?") + query);
+            return OriginClient.requireUri(query.isEmpty() ? realm : realm + (realm.contains("?") ? "&" : "?") + query);
         } catch (IllegalArgumentException e) {
             throw new OverlayException(registry.name() + " names an invalid token server: " + e.getMessage(), e);
         }
     }
 
     /** Requests a token, and returns it as an {@code Authorization} header; empty if the server refuses these credentials. */
-    private Optional<String> token(OriginAnswer refusal, URI uri, Optional<String> login) throws OriginException {
+    private Optional<String> requestToken(OriginResponse refusal, URI uri, Optional<String> login)
+            throws OriginException {
         FetchOptions options = FetchOptions.defaults()
                 .withHeaders(login.map(value -> Map.of(AUTHORIZATION, value)).orElse(Map.of()));
         String name = "the token server of " + registry.name();
-        try (OriginAnswer answer = origin.askNamedBy(refusal, uri, options)) {
+        try (OriginResponse answer = origin.getUriNamedBy(refusal, uri, options)) {
             if (Status.isOutage(answer.status())) {
                 throw new OverlayException(name + " returned status " + answer.status() + "; try again later");
             }

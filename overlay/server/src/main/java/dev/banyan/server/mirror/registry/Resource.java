@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.mirror.common.Relay;
 import java.io.IOException;
 import java.net.URI;
@@ -18,12 +18,12 @@ interface Resource {
      * @return false if nothing was sent because the resource cannot be shared
      * @throws GroupException if the group cannot deliver it
      */
-    default boolean serveShared() throws IOException {
+    default boolean serveFromGroup() throws IOException {
         return false;
     }
 
     /** Serves the registry's response to the client's own request. */
-    default void relay(OriginAnswer answer) throws IOException {
+    default void relay(OriginResponse answer) throws IOException {
         Relay.send(pull().exchange(), answer);
     }
 

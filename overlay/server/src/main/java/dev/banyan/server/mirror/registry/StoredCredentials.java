@@ -5,7 +5,7 @@ import static dev.banyan.overlay.base.json.Mappers.JSON;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.base.platform.Programs;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,22 +62,22 @@ public final class StoredCredentials {
     }
 
     private List<Path> files() {
-        Optional<Path> home = path("HOME");
-        return path("REGISTRY_AUTH_FILE")
+        Optional<Path> home = envPath("HOME");
+        return envPath("REGISTRY_AUTH_FILE")
                 .map(List::of)
                 .orElseGet(() -> Stream.of(
-                                path("XDG_RUNTIME_DIR").map(run -> run.resolve("containers/auth.json")),
-                                path("XDG_CONFIG_HOME")
+                                envPath("XDG_RUNTIME_DIR").map(run -> run.resolve("containers/auth.json")),
+                                envPath("XDG_CONFIG_HOME")
                                         .or(() -> home.map(directory -> directory.resolve(".config")))
                                         .map(config -> config.resolve("containers/auth.json")),
-                                path("DOCKER_CONFIG")
+                                envPath("DOCKER_CONFIG")
                                         .or(() -> home.map(directory -> directory.resolve(".docker")))
                                         .map(docker -> docker.resolve("config.json")))
                         .flatMap(Optional::stream)
                         .toList());
     }
 
-    private Optional<Path> path(String variable) {
+    private Optional<Path> envPath(String variable) {
         return Optional.ofNullable(environment.get(variable))
                 .filter(value -> !value.isEmpty())
                 .map(Path::of);
@@ -127,7 +127,9 @@ public final class StoredCredentials {
     }
 
     private static Optional<String> basic(String user, String password) {
-        return password.isEmpty() ? Optional.empty() : Optional.of(Origin.basicAuthorization(user + ":" + password));
+        return password.isEmpty()
+                ? Optional.empty()
+                : Optional.of(OriginClient.basicAuthorization(user + ":" + password));
     }
 
     /** Runs {@code docker-credential-NAME get}, which exits with an error if it has no login for the registry. */

@@ -35,7 +35,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
     record Resolution(String digest, String type) {}
 
     private static String key(Registry registry, RegistryPath tag) {
-        return "tag " + registry.at(tag.toString());
+        return "tag " + registry.apiUrl(tag.toString());
     }
 
     /** Stores the registry's latest resolution of a tag. */
@@ -52,7 +52,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
     }
 
     /** The last resolution by this node, or else by another member; empty if there is none. */
-    Optional<Resolution> last(Registry registry, RegistryPath tag) {
+    Optional<Resolution> lastKnown(Registry registry, RegistryPath tag) {
         try (InputStream content = cache.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
             return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Resolution.class));
         } catch (CompletionException e) {

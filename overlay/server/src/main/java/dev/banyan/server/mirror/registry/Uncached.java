@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginResponse;
 import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
@@ -17,13 +17,13 @@ record Uncached(Pull pull, RegistryPath path) implements Resource {
     }
 
     @Override
-    public void relay(OriginAnswer answer) throws IOException {
-        answer.headers("Link").forEach(link -> pull.exchange().responseHeaders().add("Link", atMirror(link)));
+    public void relay(OriginResponse answer) throws IOException {
+        answer.headers("Link").forEach(link -> pull.exchange().responseHeaders().add("Link", rewriteLink(link)));
         Relay.send(pull.exchange(), answer);
     }
 
     /** Rewrites the link to the next page so that it leads to the mirror, without the registry's host and path prefix. */
-    private String atMirror(String link) {
+    private String rewriteLink(String link) {
         String samePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
         String namespace = RegistryQuery.namespace(pull.exchange()).isPresent()
                 ? "ns=" + pull.registry().name() + "&"

@@ -51,18 +51,18 @@ public final class ClientSetup {
      * @param caFile the additional certificate authorities that the node trusts; the client needs them when it bypasses the mirror
      * @param etc the machine's {@code /etc}, which is searched for the settings that the client already has
      */
-    public static List<String> of(Client client, MirrorSettings settings, Optional<Path> caFile, Path etc) {
+    public static List<String> generate(Client client, MirrorSettings settings, Optional<Path> caFile, Path etc) {
         ClientSetup setup = new ClientSetup(settings, caFile, etc);
         switch (client) {
             case CONTAINERD -> setup.containerd();
             case DOCKER -> setup.docker();
             case PODMAN -> setup.podman();
-            case HUGGINGFACE -> setup.eachOrigin(HttpClientSetup::huggingFace);
-            case APT -> setup.eachOrigin(HttpClientSetup::apt);
-            case MAVEN -> setup.eachOrigin(HttpClientSetup::maven);
-            case CURL -> setup.eachOrigin(HttpClientSetup::curl);
-            case PIP -> setup.eachOrigin(HttpClientSetup::pip);
-            case NPM -> setup.eachOrigin(HttpClientSetup::npm);
+            case HUGGINGFACE -> setup.addForEachOrigin(HttpClientSetup::huggingFace);
+            case APT -> setup.addForEachOrigin(HttpClientSetup::apt);
+            case MAVEN -> setup.addForEachOrigin(HttpClientSetup::maven);
+            case CURL -> setup.addForEachOrigin(HttpClientSetup::curl);
+            case PIP -> setup.addForEachOrigin(HttpClientSetup::pip);
+            case NPM -> setup.addForEachOrigin(HttpClientSetup::npm);
         }
         return List.copyOf(setup.lines);
     }
@@ -71,25 +71,25 @@ public final class ClientSetup {
         lines.addAll(List.of(more));
     }
 
-    private void eachOrigin(Function<HttpClientSetup, List<String>> snippet) {
+    private void addForEachOrigin(Function<HttpClientSetup, List<String>> snippet) {
         settings.http().forEach((port, origin) -> lines.addAll(snippet.apply(new HttpClientSetup(port, origin))));
     }
 
     private void containerd() {
         Path directory = etc.resolve("containerd/certs.d");
-        hostsFiles(directory);
+        addHostsFiles(directory);
         add(
                 "# For Kubernetes, set this in the registry section of the CRI plugin in config.toml:",
                 "#   config_path = " + Toml.quoted(directory),
                 "# Remove any registry.mirrors from that section: containerd refuses to have both.");
     }
 
-    private void hostsFiles(Path directory) {
+    private void addHostsFiles(Path directory) {
         settings.containerdPorts().forEach((registry, port) -> {
             try {
-                hostsFile(HostsPlan.of(new HostsDirectory(directory), registry, port));
+                addHostsFile(HostsPlan.of(new HostsDirectory(directory), registry, port));
             } catch (IOException e) {
-                add("# No file for " + registry.name() + ": " + ContainerdSetup.reason(e), "");
+                add("# No file for " + registry.name() + ": " + ContainerdSetup.describeFailure(e), "");
             }
         });
         add(
@@ -97,7 +97,7 @@ public final class ClientSetup {
                 "# 'banyan mirror setup containerd --write " + directory + "' writes them, and --undo reverts that.");
     }
 
-    private void hostsFile(HostsPlan plan) throws IOException {
+    private void addHostsFile(HostsPlan plan) throws IOException {
         if (plan.hasMirror()) {
             add(
                     "# The mirror of " + plan.registry().name() + " is already in "
@@ -109,11 +109,11 @@ public final class ClientSetup {
         List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream())
                 .distinct()
                 .toList();
-        String text = plan.fallback(ca).withFirstHost(plan.entry("", authorities));
+        String text = plan.fallbackFile(ca).withFirstHost(plan.mirrorTable("", authorities));
         add("# " + plan.target().file());
         text.lines().forEach(this::add);
         plan.notes().forEach(note -> add("# Note: " + note));
-        plan.obstacles(settings).forEach(note -> add("# Note: " + note));
+        plan.sharingWarnings(settings).forEach(note -> add("# Note: " + note));
         add("");
     }
 
@@ -121,19 +121,19 @@ public final class ClientSetup {
         Optional<Integer> port = settings.dockerPort();
         if (port.isPresent()) {
             try {
-                DockerDaemon daemon = DockerDaemon.read(etc);
+                DockerDaemonConfig daemon = DockerDaemonConfig.read(etc);
                 add("# " + daemon.file() + ", with this machine's other settings; then restart Docker");
-                daemon.withMirror(port.get(), settings.allPorts()).lines().forEach(this::add);
+                daemon.withMirror(port.get(), settings.registryPorts()).lines().forEach(this::add);
                 add("# Docker does not start if its command line has --registry-mirror too.", "");
             } catch (IOException e) {
-                add("# No file for Docker Hub: " + ContainerdSetup.reason(e), "");
+                add("# No file for Docker Hub: " + ContainerdSetup.describeFailure(e), "");
             }
         } else {
             add(
                     "# For images of Docker Hub, Docker needs a port of its own: banyan.mirror.ports { \"5001\" = \"docker.io\" }");
         }
         add("# For other registries, with the containerd image store:");
-        hostsFiles(etc.resolve("docker/certs.d"));
+        addHostsFiles(etc.resolve("docker/certs.d"));
     }
 
     private void podman() {
@@ -145,14 +145,14 @@ public final class ClientSetup {
         try {
             podman(PodmanRegistries.read(etc));
         } catch (IOException e) {
-            add("# No file for podman: " + ContainerdSetup.reason(e));
+            add("# No file for podman: " + ContainerdSetup.describeFailure(e));
         }
     }
 
     private void podman(PodmanRegistries present) {
         Map<PodmanRegistries.Entry, Integer> changed = new LinkedHashMap<>();
         settings.ports().forEach((port, registry) -> {
-            for (PodmanRegistries.Entry entry : present.of(registry)) {
+            for (PodmanRegistries.Entry entry : present.entriesFor(registry)) {
                 if (entry.startsWithMirror(port)) {
                     add("# The mirror of " + entry.prefix() + " is already in " + entry.file());
                 } else if (entry.excludes(registry)) {

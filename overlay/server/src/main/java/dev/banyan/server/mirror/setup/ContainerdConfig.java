@@ -67,7 +67,7 @@ record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayer
     }
 
     private static JsonNode parse(Path file) throws IOException {
-        return Toml.parse(file, Toml.text(file).orElse(""));
+        return Toml.parse(file, Toml.readIfExists(file).orElse(""));
     }
 
     private static NavigableSet<Path> matching(Path pattern) throws IOException {

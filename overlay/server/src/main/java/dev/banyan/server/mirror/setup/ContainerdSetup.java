@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /** Adds the mirror to containerd's {@code hosts.toml} files, or removes it. Both are idempotent. Blocking; use an instance once. */
 public final class ContainerdSetup {
-    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final Base64.Encoder PEM_ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     private final HostsDirectory directory;
     private final HostsWriter writer;
@@ -67,15 +67,15 @@ public final class ContainerdSetup {
     private Optional<Path> setUp(MirrorSettings settings, Registry registry, int port, Optional<Path> caFile) {
         try {
             HostsPlan plan = HostsPlan.of(directory, registry, port);
-            plan.obstacles(settings).forEach(warnings);
+            plan.sharingWarnings(settings).forEach(warnings);
             if (!plan.hasMirror()) {
-                add(plan, caFile.filter(file -> registry.usesTls()));
+                writeEntry(plan, caFile.filter(file -> registry.usesTls()));
                 return Optional.of(plan.target().path());
             }
             changes.accept("kept " + plan.source().file() + ", which names the mirror already");
         } catch (IOException e) {
-            warnings.accept(
-                    "kept the configuration of " + registry.name() + ", which does not use the mirror: " + reason(e));
+            warnings.accept("kept the configuration of " + registry.name() + ", which does not use the mirror: "
+                    + describeFailure(e));
         }
         return Optional.empty();
     }
@@ -85,11 +85,11 @@ public final class ContainerdSetup {
         for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
             Registry registry = entry.getKey();
             int port = entry.getValue();
-            if (outdated(registry, port).isPresent()) {
+            if (outdatedFolder(registry, port).isPresent()) {
                 // Test again under the lock, because an undo may get the lock first.
                 HostsLock.run(
                         directory.root(),
-                        () -> outdated(registry, port).ifPresent(folder -> {
+                        () -> outdatedFolder(registry, port).ifPresent(folder -> {
                             if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
                                 restore(folder);
                             }
@@ -99,7 +99,7 @@ public final class ContainerdSetup {
         throwFailures();
     }
 
-    private Optional<Path> outdated(Registry registry, int port) {
+    private Optional<Path> outdatedFolder(Registry registry, int port) {
         return directory.current(registry).filter(path -> {
             boolean isOwn = false;
             try {
@@ -108,7 +108,7 @@ public final class ContainerdSetup {
                         && !folder.isLinked()
                         && folder.text().orElse("").contains(":" + port + "\"]" + HostsEntry.MARK)
                         && !directory.isMountedElsewhere(registry, folder);
-                return isOwn && !HostsPlan.of(directory, registry, port).isRepeatedBy(folder);
+                return isOwn && !HostsPlan.of(directory, registry, port).isUpToDateIn(folder);
             } catch (IOException e) {
                 return isOwn;
             }
@@ -139,17 +139,17 @@ public final class ContainerdSetup {
     private void checkUndone(Path folder) {
         Path file = folder.resolve(HostsFile.NAME);
         try {
-            String text = Toml.text(file).orElse("");
-            if (HostsEntry.isIn(text)) {
+            String text = Toml.readIfExists(file).orElse("");
+            if (HostsEntry.isPresentIn(text)) {
                 failures.add("cannot remove the mirror from " + file + ", which is linked or invalid; edit it");
-            } else if (HostsEntry.mayBeIn(text)) {
+            } else if (HostsEntry.mayBeUnmarkedIn(text)) {
                 warnings.accept("kept a host at 127.0.0.1 in " + file
                         + ", which lacks the comment of --write; remove it if it is Banyan's mirror");
             }
         } catch (IOException e) {
             // restore() has already warned about this file. If access is denied, the file may still have the entry.
             if (e instanceof AccessDeniedException) {
-                failures.add(reason(e));
+                failures.add(describeFailure(e));
             }
         }
     }
@@ -160,12 +160,12 @@ public final class ContainerdSetup {
         }
     }
 
-    private void add(HostsPlan plan, Optional<Path> caFile) throws IOException {
+    private void writeEntry(HostsPlan plan, Optional<Path> caFile) throws IOException {
         HostsFolder target = plan.target();
         Path copy = target.path().resolve(HostsFolder.CA_COPY);
         Set<String> authorities =
                 new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
-        HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
+        HostsFile fallback = plan.fallbackFile(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
         List<Path> named = new ArrayList<>();
         if (plan.isGenerated()) {
             // Refer to the operator's CA files directly: the fallback does so anyway, and a copy would miss their
@@ -178,11 +178,11 @@ public final class ContainerdSetup {
             named.add(copy);
         }
         String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
-                + fallback.withFirstHost(plan.entry(HostsEntry.MARK, named));
+                + fallback.withFirstHost(plan.mirrorTable(HostsEntry.MARK, named));
         try {
             if (writer.write(
                     target, text, String.join("", authorities), plan.source().file())) {
-                changes.accept("wrote " + target.file() + ": " + plan.mirror() + " is the first host of "
+                changes.accept("wrote " + target.file() + ": " + plan.mirrorUrl() + " is the first host of "
                         + plan.registry().name());
                 if (!authorities.isEmpty()) {
                     changes.accept("  its CA certificates are copied to " + copy);
@@ -192,7 +192,7 @@ public final class ContainerdSetup {
             }
             plan.notes().forEach(note -> changes.accept("  " + note));
         } catch (IOException e) {
-            failures.add("cannot write " + target.file() + ": " + reason(e));
+            failures.add("cannot write " + target.file() + ": " + describeFailure(e));
         }
     }
 
@@ -201,7 +201,7 @@ public final class ContainerdSetup {
         List<String> blocks = new ArrayList<>();
         try {
             for (X509Certificate certificate : PemFile.readCertificates(file)) {
-                blocks.add("-----BEGIN CERTIFICATE-----\n" + PEM.encodeToString(certificate.getEncoded())
+                blocks.add("-----BEGIN CERTIFICATE-----\n" + PEM_ENCODER.encodeToString(certificate.getEncoded())
                         + "\n-----END CERTIFICATE-----\n");
             }
         } catch (IOException | CertificateEncodingException e) {
@@ -226,7 +226,7 @@ public final class ContainerdSetup {
         try {
             folder = HostsFolder.read(path);
         } catch (IOException e) {
-            warnings.accept("kept " + path + ", which cannot be read: " + reason(e));
+            warnings.accept("kept " + path + ", which cannot be read: " + describeFailure(e));
             return false;
         }
         try {
@@ -237,13 +237,13 @@ public final class ContainerdSetup {
                     + (folder.isCreated() ? path : folder.file()));
             return true;
         } catch (IOException e) {
-            failures.add("cannot remove the mirror from " + folder.file() + ": " + reason(e));
+            failures.add("cannot remove the mirror from " + folder.file() + ": " + describeFailure(e));
             return false;
         }
     }
 
     /** Describes a failure, with the file that it concerns. */
-    public static String reason(IOException failure) {
+    public static String describeFailure(IOException failure) {
         return failure instanceof FileSystemException access
                 ? access.getFile() + ": " + SecretFiles.reason(failure)
                 : String.valueOf(failure.getMessage());

@@ -18,10 +18,10 @@ public record ContainerdStore(Path directory) implements StorageArea {
 
     /** Offers the configured store to the group, and trusts the mirrored registries to authorize access to blobs outside the caches. */
     public static void share(MirrorSettings settings, FetchResources origins) {
-        origins.trustRegistries(settings::isAtRegistry);
+        origins.trustRegistries(settings::isRegistryUrl);
         settings.contentStore().map(ContainerdStore::new).ifPresent(store -> {
             store.problem().ifPresent(LOG::info);
-            origins.offer(store);
+            origins.addBlobSource(store);
         });
     }
 

@@ -19,12 +19,12 @@ final class HostsEntry {
 
     private HostsEntry() {}
 
-    static boolean isIn(String text) {
+    static boolean isPresentIn(String text) {
         return text.lines().anyMatch(line -> HEADER.matcher(line).lookingAt());
     }
 
     /** Whether the text has a table that could be the mirror's: pasted by the operator, or stripped of its comment. */
-    static boolean mayBeIn(String text) {
+    static boolean mayBeUnmarkedIn(String text) {
         return text.contains("dial_timeout") && UNMARKED.matcher(text).find();
     }
 

@@ -43,7 +43,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
             }
         }
 
-        boolean can(String capability) {
+        boolean hasCapability(String capability) {
             JsonNode listed = settings.path("capabilities");
             return listed.isEmpty()
                     || listed.valueStream().anyMatch(one -> one.asText().equalsIgnoreCase(capability));
@@ -75,7 +75,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
     static HostsFile parse(Path folder, String text) throws IOException {
         HostsFile file = new HostsFile(folder, text, Toml.parse(folder.resolve(NAME), text));
         try {
-            file.tables().forEach(file::absolute);
+            file.tables().forEach(file::withAbsolutePaths);
         } catch (InvalidPathException e) {
             throw new IOException(folder.resolve(NAME) + " has an unusable path: " + e.getReason(), e);
         }
@@ -110,7 +110,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         };
     }
 
-    static String header(Object url) {
+    static String tableHeader(Object url) {
         return "[host." + Toml.quoted(url) + "]";
     }
 
@@ -122,32 +122,32 @@ record HostsFile(Path folder, String text, ObjectNode root) {
     /** The routes in the order in which containerd tries them. The last one is the file's top-level {@code server}. */
     List<Route> routes(Registry registry) {
         String server = root.path("server").asText();
-        Route last = new Route(server.isEmpty() ? registry.name() : server, absolute(root));
+        Route last = new Route(server.isEmpty() ? registry.name() : server, withAbsolutePaths(root));
         return Stream.concat(hosts().stream(), Stream.of(last)).toList();
     }
 
     /** The route to the server from which the node downloads. */
     Optional<Route> routeTo(Registry registry) {
         return routes(registry).stream()
-                .filter(route -> route.leadsTo(HttpUrl.of(registry.base())) && route.can("pull"))
+                .filter(route -> route.leadsTo(HttpUrl.of(registry.base())) && route.hasCapability("pull"))
                 .findFirst();
     }
 
     private List<Route> hosts() {
         return root.path(HOST).properties().stream()
-                .map(host -> new Route(host.getKey(), absolute(host.getValue())))
+                .map(host -> new Route(host.getKey(), withAbsolutePaths(host.getValue())))
                 .toList();
     }
 
     /** Returns the file's text with absolute paths, so that it has the same meaning in another folder. */
-    String relocated() {
-        return Toml.keys(absolute(root), "")
+    String portableText() {
+        return Toml.keyValueLines(withAbsolutePaths(root), "")
                 + hosts().stream()
-                        .map(host -> header(host.url()) + "\n" + Toml.keys(host.settings(), "  "))
+                        .map(host -> tableHeader(host.url()) + "\n" + Toml.keyValueLines(host.settings(), "  "))
                         .collect(Collectors.joining());
     }
 
-    private JsonNode absolute(JsonNode table) {
+    private JsonNode withAbsolutePaths(JsonNode table) {
         ObjectNode copy = root.objectNode();
         table.forEachEntry((key, value) -> copy.set(key, key.matches("ca|client") ? resolve(value) : value));
         return copy.without(HOST);
@@ -190,7 +190,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
             List<Route> hosts = other.hosts();
             return !hosts.isEmpty()
                     && hosts.subList(1, hosts.size()).equals(hosts())
-                    && absolute(other.root).equals(absolute(root));
+                    && withAbsolutePaths(other.root).equals(withAbsolutePaths(root));
         } catch (IOException e) {
             return false;
         }

@@ -50,7 +50,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new IOException(path + " is not a directory");
         }
-        Optional<String> text = Toml.text(path.resolve(HostsFile.NAME));
+        Optional<String> text = Toml.readIfExists(path.resolve(HostsFile.NAME));
         if (text.isEmpty()) {
             return new HostsFolder(path, text, text, Files.notExists(path, LinkOption.NOFOLLOW_LINKS));
         }

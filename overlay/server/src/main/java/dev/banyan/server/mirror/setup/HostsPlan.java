@@ -36,19 +36,19 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         configured.checkValues();
         HostsPlan plan = new HostsPlan(registry, port, target, source, configured);
         if (!plan.hasMirror()) {
-            plan.check();
+            plan.requireSafe();
         }
         return plan;
     }
 
-    private void check() throws IOException {
+    private void requireSafe() throws IOException {
         if (target.isLinked()) {
             throw new IOException(target.file() + " or its directory is a symbolic link; add the mirror at its source");
         }
         if (!source.isCreated() && !Files.isReadable(source.path())) {
             throw new IOException("cannot list " + source.path());
         }
-        if (registry.isAtItsName() && configured.routeTo(registry).isEmpty()) {
+        if (registry.isCanonicalServer() && configured.routeTo(registry).isEmpty()) {
             throw new IOException(source.file() + " does not permit pulls from " + registry.base() + advice());
         }
         if (configured
@@ -63,7 +63,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         List<Path> named = firstRoute().tls().paths();
         if (!configured.text().isEmpty()
                 && !configured.hasHostTable()
-                && !named.containsAll(TlsFiles.in(source.path()).paths())) {
+                && !named.containsAll(TlsFiles.findIn(source.path()).paths())) {
             throw new IOException(source.file() + " has no [host] table, so some versions of containerd use the"
                     + " certificates beside it; name them in the file with 'ca' and 'client'");
         }
@@ -84,13 +84,13 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 + firstRoute().url() + "\" in banyan.mirror";
     }
 
-    String mirror() {
+    String mirrorUrl() {
         return "http://127.0.0.1:" + port;
     }
 
     /** Whether the operator has added the mirror already. */
     boolean hasMirror() {
-        return configured.routes(registry).stream().anyMatch(route -> route.leadsTo(HttpUrl.parse(mirror())));
+        return configured.routes(registry).stream().anyMatch(route -> route.leadsTo(HttpUrl.parse(mirrorUrl())));
     }
 
     /** Whether the whole file is Banyan's, and not only the mirror's entry. */
@@ -101,26 +101,26 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     /** The operator's certificates for the server from which the node downloads. */
     TlsFiles tls() {
         return configured.text().isEmpty()
-                ? TlsFiles.in(source.path())
+                ? TlsFiles.findIn(source.path())
                 : configured.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
     }
 
     /** Whether the routes in a file that Banyan generated earlier still match the operator's settings. */
-    boolean isRepeatedBy(HostsFolder generated) throws IOException {
+    boolean isUpToDateIn(HostsFolder generated) throws IOException {
         String text = generated.text().orElse("");
         List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
-        if (!HostsEntry.isIn(text) && configured.text().isEmpty()) {
+        if (!HostsEntry.isPresentIn(text) && configured.text().isEmpty()) {
             // Earlier releases generated other routes.
             return all.get(all.size() - 1).tls().paths().containsAll(tls().paths());
         }
         List<HostsFile.Route> routes = all.subList(1, all.size());
         Path copy = target.path().resolve(HostsFolder.CA_COPY);
-        return routes.equals(fallback(Optional.empty()).routes(registry))
-                || routes.equals(fallback(Optional.of(copy)).routes(registry));
+        return routes.equals(fallbackFile(Optional.empty()).routes(registry))
+                || routes.equals(fallbackFile(Optional.of(copy)).routes(registry));
     }
 
     /** Describes settings that containerd has for the registry but the node lacks. If the registry needs them, pulls bypass the mirror. */
-    List<String> obstacles(MirrorSettings settings) {
+    List<String> sharingWarnings(MirrorSettings settings) {
         List<String> found = new ArrayList<>();
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
         String start = "images of " + registry.name() + " are not shared ";
@@ -154,7 +154,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         if (isGenerated()) {
             notes.add("it repeats the settings of " + source.file() + "; repeat the set-up after changing them");
         }
-        if (registry.isAtItsName() && !firstRoute().leadsTo(HttpUrl.of(registry.base()))) {
+        if (registry.isCanonicalServer() && !firstRoute().leadsTo(HttpUrl.of(registry.base()))) {
             notes.add("the other hosts remain as fallbacks, but the node downloads from " + registry.base() + advice());
         }
         return notes;
@@ -165,25 +165,27 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
      *
      * @param caFile the node's additional CAs, which apply only where the operator has no file
      */
-    HostsFile fallback(Optional<Path> caFile) throws IOException {
+    HostsFile fallbackFile(Optional<Path> caFile) throws IOException {
         if (!isGenerated()) {
             return configured;
         }
-        return HostsFile.parse(target.path(), configured.text().isEmpty() ? generate(caFile) : configured.relocated());
+        return HostsFile.parse(
+                target.path(), configured.text().isEmpty() ? generate(caFile) : configured.portableText());
     }
 
     /** Generates a file that names the certificates, because containerd finds them by extension only without a hosts.toml. */
     private String generate(Optional<Path> caFile) {
-        TlsFiles all =
-                registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
-        if (registry.isAtItsName() && registry.base().getRawPath().isEmpty()) {
+        TlsFiles all = registry.usesTls()
+                ? tls().mergedWith(new TlsFiles(caFile.stream().toList(), List.of()))
+                : TlsFiles.NONE;
+        if (registry.isCanonicalServer() && registry.base().getRawPath().isEmpty()) {
             // containerd skips verification or TLS for a local registry unless the server is named.
             boolean isLocal = registry.usesTls() && Loopback.matches(registry.name());
-            return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n") + certificates(tls().and(all), "")
-                    + "\n";
+            return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n")
+                    + certificates(tls().mergedWith(all), "") + "\n";
         }
         // The registry itself remains the last resort, and the destination of pushes.
-        return certificates(tls(), "") + HostsFile.header(registry.base()) + "\n"
+        return certificates(tls(), "") + HostsFile.tableHeader(registry.base()) + "\n"
                 + (registry.hasApiPath() ? "  override_path = true\n" : "")
                 + "  capabilities = [\"pull\", \"resolve\"]\n" + certificates(all, "  ");
     }
@@ -194,9 +196,9 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
      * @param authorities the CAs to trust, which the table needs because containerd requests tokens with the TLS
      *     settings of the host that sent the challenge
      */
-    String entry(String mark, List<Path> authorities) {
+    String mirrorTable(String mark, List<Path> authorities) {
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
-        boolean resolves = direct.map(route -> route.can("resolve")).orElse(true);
+        boolean resolves = direct.map(route -> route.hasCapability("resolve")).orElse(true);
         ObjectNode headers = configured.root().objectNode();
         direct.stream()
                 .flatMap(route -> route.settings().path("header").propertyStream())
@@ -210,7 +212,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                     MirroredHeaders.FORWARD,
                     headers.propertyStream().map(Map.Entry::getKey).collect(Collectors.joining(", ")));
         }
-        return HostsFile.header(mirror()) + mark + "\n"
+        return HostsFile.tableHeader(mirrorUrl()) + mark + "\n"
                 + "  capabilities = " + Toml.array(resolves ? List.of("pull", "resolve") : List.of("pull")) + "\n"
                 + certificates(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
                 + (headers.isEmpty() ? "" : "  header = " + Toml.value(headers) + "\n")

@@ -22,7 +22,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     private static final String STAGING = ".banyan-staging";
 
     /** The name of an empty file that marks the root, or one of its parents, as created by Banyan. */
-    private static final String CREATED = ".banyan-created";
+    private static final String CREATED_MARKER = ".banyan-created";
 
     /**
      * Writes a folder's files, and returns whether anything changed.
@@ -36,7 +36,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             discardStaging();
             // The model's directory may be all that protects its passwords.
             Path modelDirectory = Objects.requireNonNull(model.getParent());
-            at(destination)
+            atomicFile(destination)
                     .withSetup(
                             Files.exists(model)
                                     ? created -> Permissions.copyAccess(modelDirectory, created)
@@ -49,22 +49,22 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
                         && Files.size(copy) == authorities.length()
                         && Files.readString(copy, StandardCharsets.ISO_8859_1).equals(authorities));
         if (hasNewCopy) {
-            at(copy).withSetup(Permissions::makeReadableByAll).write(authorities);
+            atomicFile(copy).withSetup(Permissions::makeReadableByAll).write(authorities);
         }
         boolean hasNewText = !folder.text().equals(Optional.of(text));
         if (hasNewText) {
             Path draft = destination.resolve(HostsFolder.DRAFT);
-            at(draft)
+            atomicFile(draft)
                     .withPermissions("rw-------")
                     .withSetup(
                             Files.exists(model)
                                     ? created -> Permissions.copyAccess(model, created)
                                     : Permissions::makeReadableByAll)
                     .write(text);
-            at(destination.resolve(HostsFile.NAME)).moveFrom(draft);
+            atomicFile(destination.resolve(HostsFile.NAME)).moveFrom(draft);
         }
         if (isNew) {
-            at(folder.path()).moveFrom(destination);
+            atomicFile(folder.path()).moveFrom(destination);
         }
         removeUnused(folder, text);
         return hasNewCopy || hasNewText;
@@ -74,7 +74,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     boolean restore(HostsFolder folder) throws IOException {
         if (folder.isCreated()) {
             discardStaging();
-            at(root.resolve(STAGING)).moveFrom(folder.path());
+            atomicFile(root.resolve(STAGING)).moveFrom(folder.path());
             discardStaging();
             return true;
         }
@@ -85,17 +85,17 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             }
             return write(folder, folder.original().get(), "", folder.file());
         }
-        boolean existed = folder.text().isPresent() && at(folder.file()).delete();
+        boolean existed = folder.text().isPresent() && atomicFile(folder.file()).delete();
         removeUnused(folder, "");
         return existed;
     }
 
     private void removeUnused(HostsFolder folder, String text) throws IOException {
         if (!text.contains(HostsFolder.CA_COPY)) {
-            at(folder.path().resolve(HostsFolder.CA_COPY)).delete();
+            atomicFile(folder.path().resolve(HostsFolder.CA_COPY)).delete();
         }
         for (String name : HostsFolder.TEMPORARY_FILES) {
-            at(folder.path().resolve(name)).delete();
+            atomicFile(folder.path().resolve(name)).delete();
         }
     }
 
@@ -106,23 +106,26 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             for (Path file : list(staging)) {
                 Files.delete(file);
             }
-            at(staging).delete();
+            atomicFile(staging).delete();
         }
     }
 
     /** Removes the root and its parents, as far as Banyan has created them and they are empty. */
     void removeRoot() throws IOException {
-        for (Path path = root; path != null && at(path.resolve(CREATED)).delete(); path = path.getParent()) {
+        for (Path path = root;
+                path != null && atomicFile(path.resolve(CREATED_MARKER)).delete();
+                path = path.getParent()) {
             if (list(path).isEmpty()) {
-                at(path).delete();
+                atomicFile(path).delete();
             }
         }
     }
 
     void createRoot() throws IOException {
-        at(root).withSetup(created -> {
+        atomicFile(root)
+                .withSetup(created -> {
                     Permissions.makeReadableByAll(created);
-                    at(created.resolve(CREATED)).write("");
+                    atomicFile(created.resolve(CREATED_MARKER)).write("");
                 })
                 .createDirectories();
     }
@@ -133,7 +136,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
     }
 
-    private AtomicFile at(Path path) {
+    private AtomicFile atomicFile(Path path) {
         return AtomicFile.at(path, opener);
     }
 }

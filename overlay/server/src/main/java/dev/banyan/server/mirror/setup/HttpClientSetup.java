@@ -37,7 +37,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
      * Returns the snippet, or only a comment if the origin seems to be for another kind of client. A shell that runs the snippets
      * of all origins keeps each variable's last value, so the client could otherwise send its token to the wrong origin.
      */
-    private List<String> ifServes(Kind kind, String variables, List<String> snippet) {
+    private List<String> snippetIfApplicable(Kind kind, String variables, List<String> snippet) {
         boolean isOther =
                 !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));
         return isOther
@@ -45,13 +45,13 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 : snippet;
     }
 
-    private String mirror() {
+    private String mirrorUrl() {
         return "http://127.0.0.1:" + port;
     }
 
     List<String> huggingFace() {
-        String variables = "HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1";
-        return ifServes(
+        String variables = "HF_ENDPOINT=" + mirrorUrl() + " HF_HUB_DISABLE_XET=1";
+        return snippetIfApplicable(
                 Kind.HUB,
                 variables,
                 List.of("# If the hub is " + origin.base() + ":", "export " + variables, NO_PROXY));
@@ -61,13 +61,13 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
         return List.of(
                 "# To use the mirror for the sources of " + origin.base() + ", run as root:",
                 "#   echo 'Acquire::http::Proxy::127.0.0.1 \"DIRECT\";' > /etc/apt/apt.conf.d/50banyan-mirror",
-                "#   " + replaceInSources(origin.base(), mirror()),
-                "#   grep -Rlw --include='*.list' --include='*.sources' " + mirror()
+                "#   " + replaceInSources(origin.base(), mirrorUrl()),
+                "#   grep -Rlw --include='*.list' --include='*.sources' " + mirrorUrl()
                         + " /etc/apt || echo 'no source has this URL; compare http and https, the host and the path' >&2",
-                "# To undo that: " + replaceInSources(mirror(), origin.base()),
+                "# To undo that: " + replaceInSources(mirrorUrl(), origin.base()),
                 "# A new source has this form:",
-                "deb " + mirror() + " SUITE COMPONENT",
-                "# For a login, add to /etc/apt/auth.conf: machine " + mirror() + " login USER password PASSWORD");
+                "deb " + mirrorUrl() + " SUITE COMPONENT",
+                "# For a login, add to /etc/apt/auth.conf: machine " + mirrorUrl() + " login USER password PASSWORD");
     }
 
     /** Returns a command that replaces a URL in apt's sources. It matches whole path segments, so /debian does not match /debian-security. */
@@ -87,20 +87,20 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 "<mirror>",
                 "  <id>banyan-" + port + "</id>",
                 "  <mirrorOf>central</mirrorOf>",
-                "  <url>" + mirror() + "</url>",
+                "  <url>" + mirrorUrl() + "</url>",
                 "</mirror>");
     }
 
     List<String> curl() {
-        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH");
+        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirrorUrl() + "/PATH");
     }
 
     List<String> pip() {
         if (origin.base().equals(PYPI_FILES)) {
-            return List.of("# " + PYPI_FILES + " needs no set-up: the index links to " + mirror() + ".");
+            return List.of("# " + PYPI_FILES + " needs no set-up: the index links to " + mirrorUrl() + ".");
         }
         String path = origin.base().matches(".*/(\\+?simple|whl(/.+)?)") ? "/" : "/simple/";
-        String variables = "PIP_INDEX_URL=" + mirror() + path;
+        String variables = "PIP_INDEX_URL=" + mirrorUrl() + path;
         List<String> snippet = List.of(
                 "# If the index is " + origin.base() + path + ":",
                 "export " + variables,
@@ -109,11 +109,11 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                         ? "# Its files are shared only if banyan.mirror.http also has a port for " + PYPI_FILES + "."
                         : "# Files outside " + origin.base()
                                 + " are shared only if banyan.mirror.http also has a port for them.");
-        return ifServes(Kind.PYTHON, variables, snippet);
+        return snippetIfApplicable(Kind.PYTHON, variables, snippet);
     }
 
     List<String> npm() {
-        String registry = "npm_config_registry=" + mirror() + "/";
+        String registry = "npm_config_registry=" + mirrorUrl() + "/";
         String login = "# For a login, add to ~/.npmrc: //127.0.0.1:" + port + "/:_authToken=TOKEN";
         if (origin.base().equals(MirroredOrigin.NPM_REGISTRY)) {
             return List.of("# If the registry is " + origin.base() + ":", "export " + registry, NO_PROXY, login);
@@ -127,6 +127,6 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 "# If a lock file has URLs of this registry: export npm_config_replace_registry_host="
                         + (url.path().equals("/") ? url.host() : origin.base()),
                 login);
-        return ifServes(Kind.NPM, variables, snippet);
+        return snippetIfApplicable(Kind.NPM, variables, snippet);
     }
 }

@@ -33,7 +33,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
     /** A {@code [[registry]]} table. */
     record Entry(Path file, String prefix, ObjectNode table) {
         boolean startsWithMirror(int port) {
-            return Loopback.isAt(
+            return Loopback.isLocalPort(
                     port, table.path(MIRROR).path(0).path(LOCATION).asText().replaceFirst("/.*", ""));
         }
 
@@ -42,17 +42,17 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
             String location = table.path(LOCATION).asText();
             boolean isRemapped = !location.isEmpty() && !location.equals(prefix);
             return table.path("blocked").asBoolean()
-                    || (isRemapped && (registry.isAtItsName() || prefix.contains("/")));
+                    || (isRemapped && (registry.isCanonicalServer() || prefix.contains("/")));
         }
 
         /** Returns the same entry with the mirror before its other mirrors. */
         String withMirror(int port) {
             String namespace = prefix.replaceFirst("[^/]*", "");
-            return "[[registry]]\n" + Toml.keys(table.deepCopy().without(MIRROR), "")
+            return "[[registry]]\n" + Toml.keyValueLines(table.deepCopy().without(MIRROR), "")
                     + "[[registry.mirror]]\nlocation = \"127.0.0.1:" + port + namespace + "\"\ninsecure = true\n"
                     + table.path(MIRROR)
                             .valueStream()
-                            .map(mirror -> "[[registry.mirror]]\n" + Toml.keys(mirror, ""))
+                            .map(mirror -> "[[registry.mirror]]\n" + Toml.keyValueLines(mirror, ""))
                             .collect(Collectors.joining());
         }
     }
@@ -76,7 +76,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
     }
 
     private static SortedMap<String, Entry> entriesOf(Path file) throws IOException {
-        ObjectNode root = Toml.parse(file, Toml.text(file).orElse(""));
+        ObjectNode root = Toml.parse(file, Toml.readIfExists(file).orElse(""));
         SortedMap<String, Entry> entries = new TreeMap<>();
         for (JsonNode entry : root.path("registry")) {
             String prefix = entry.path(entry.path(PREFIX).asText().isEmpty() ? LOCATION : PREFIX)
@@ -88,7 +88,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         // Version 1 of the format has one list for each flag.
         Map.of("insecure", "insecure", "block", "blocked").forEach((list, flag) -> {
             for (JsonNode name : root.at("/registries/" + list + "/registries")) {
-                entries.computeIfAbsent(name.asText(), prefix -> plain(file, prefix))
+                entries.computeIfAbsent(name.asText(), prefix -> plainEntry(file, prefix))
                         .table()
                         .put(flag, true);
             }
@@ -96,20 +96,20 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         return entries;
     }
 
-    private static Entry plain(Path file, String prefix) {
+    private static Entry plainEntry(Path file, String prefix) {
         return new Entry(file, prefix, JsonNodeFactory.instance.objectNode().put(LOCATION, prefix));
     }
 
     /** The entry that applies to a registry, followed by those of its namespaces. */
-    List<Entry> of(Registry registry) {
+    List<Entry> entriesFor(Registry registry) {
         Entry own = entries.get(registry.name());
         return Stream.concat(
-                        Stream.of(own == null ? inherited(registry) : own),
+                        Stream.of(own == null ? inheritedEntry(registry) : own),
                         entries.values().stream().filter(entry -> entry.prefix().startsWith(registry.name() + "/")))
                 .toList();
     }
 
-    private Entry inherited(Registry registry) {
+    private Entry inheritedEntry(Registry registry) {
         String host = registry.name().replaceFirst(":\\d+$", "");
         Optional<Entry> wider = entries.values().stream()
                 .filter(entry -> entry.prefix().equals(host)
@@ -117,8 +117,8 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                                 && host.endsWith(entry.prefix().substring(1))))
                 .max(Comparator.comparingInt(entry -> entry.prefix().length()));
         Entry entry =
-                plain(wider.map(Entry::file).orElse(directory.resolveSibling("registries.conf")), registry.name());
-        if (!registry.usesTls() && registry.isAtItsName()) {
+                plainEntry(wider.map(Entry::file).orElse(directory.resolveSibling("registries.conf")), registry.name());
+        if (!registry.usesTls() && registry.isCanonicalServer()) {
             entry.table().put("insecure", true);
         }
         wider.ifPresent(found -> {

@@ -28,7 +28,7 @@ public record RegistryCertificates(Path root, Collection<Registry> registries) i
         return registries.stream()
                 .filter(registry -> HttpUrl.of(registry.base()).server().equals(server.server()))
                 .map(this::filesOf)
-                .reduce(TlsFiles.NONE, TlsFiles::and);
+                .reduce(TlsFiles.NONE, TlsFiles::mergedWith);
     }
 
     private TlsFiles filesOf(Registry registry) {
@@ -41,7 +41,7 @@ public record RegistryCertificates(Path root, Collection<Registry> registries) i
             String text = found.get().original().orElse("");
             HostsFile file = HostsFile.parse(folder, text);
             TlsFiles named = file.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
-            return file.hasHostTable() ? named : named.and(TlsFiles.in(folder));
+            return file.hasHostTable() ? named : named.mergedWith(TlsFiles.findIn(folder));
         } catch (IOException e) {
             LOG.warn("connecting to {} without containerd's certificates: {}", registry.name(), e.toString());
             return TlsFiles.NONE;

@@ -34,7 +34,7 @@ public final class RuntimeSurvey {
      */
     public record Observation(Kind kind, String text) {}
 
-    private interface Part {
+    private interface RuntimeCheck {
         void examine() throws IOException;
     }
 
@@ -50,7 +50,7 @@ public final class RuntimeSurvey {
     }
 
     /** Examines the machine whose file system starts at {@code root}. Returns an empty list if no runtime is found. */
-    public static List<Observation> of(MirrorSettings settings, Path root) {
+    public static List<Observation> examineAll(MirrorSettings settings, Path root) {
         RuntimeSurvey survey = new RuntimeSurvey(settings, root);
         survey.examine("Docker", survey::docker);
         if (!settings.containerdPorts().isEmpty()) {
@@ -61,7 +61,7 @@ public final class RuntimeSurvey {
     }
 
     /** Returns a warning if this machine's containerd is visibly not configured to read a hosts directory. */
-    public static Optional<String> unread(Path directory, Path root) {
+    public static Optional<String> warningIfUnused(Path directory, Path root) {
         Path file = root.resolve(CONTAINERD_CONFIG);
         try {
             ContainerdConfig config = ContainerdConfig.read(root, file);
@@ -74,15 +74,17 @@ public final class RuntimeSurvey {
             return Optional.of("Kubernetes may not read " + directory + ": config_path in " + file + " is "
                     + (config.configPath().isEmpty() ? "not set" : config.configPath()));
         } catch (IOException e) {
-            return Optional.of("cannot check containerd's config_path: " + ContainerdSetup.reason(e));
+            return Optional.of("cannot check containerd's config_path: " + ContainerdSetup.describeFailure(e));
         }
     }
 
-    private void examine(String runtime, Part part) {
+    private void examine(String runtime, RuntimeCheck part) {
         try {
             part.examine();
         } catch (IOException e) {
-            add(Kind.UNKNOWN, "cannot read the configuration of " + runtime + ": " + ContainerdSetup.reason(e));
+            add(
+                    Kind.UNKNOWN,
+                    "cannot read the configuration of " + runtime + ": " + ContainerdSetup.describeFailure(e));
         }
     }
 
@@ -110,7 +112,7 @@ public final class RuntimeSurvey {
         }
         Kind bypass = declared.isPresent() ? Kind.BROKEN : Kind.BYPASSES;
         if (!config.hasCri()) {
-            declared.ifPresent(directory -> hosts(directory, bypass));
+            declared.ifPresent(directory -> examineHosts(directory, bypass));
         } else if (config.configPath().isEmpty()) {
             add(
                     bypass,
@@ -125,17 +127,17 @@ public final class RuntimeSurvey {
                         "some versions of containerd 2 bypass the mirror, because config_path in " + file
                                 + " is a list, as it is by default; name one directory");
             }
-            hosts(config.hostsDirectory(root), bypass);
+            examineHosts(config.hostsDirectory(root), bypass);
         }
     }
 
-    private void hosts(Path path, Kind bypass) {
+    private void examineHosts(Path path, Kind bypass) {
         settings.containerdPorts()
                 .forEach((registry, port) ->
-                        examine("containerd", () -> hosts(new HostsDirectory(path), registry, port, bypass)));
+                        examine("containerd", () -> examineHosts(new HostsDirectory(path), registry, port, bypass)));
     }
 
-    private void hosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
+    private void examineHosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
         Optional<Path> current = directory.current(registry);
         HostsFolder folder = current.isPresent() ? HostsFolder.read(current.get()) : directory.target(registry);
         List<HostsFile.Route> routes;
@@ -151,15 +153,15 @@ public final class RuntimeSurvey {
         boolean isOutdated = folder.isGenerated();
         try {
             HostsPlan plan = HostsPlan.of(directory, registry, port);
-            plan.obstacles(settings).forEach(text -> add(Kind.UNKNOWN, text));
-            isOutdated = isOutdated && !plan.isRepeatedBy(folder);
+            plan.sharingWarnings(settings).forEach(text -> add(Kind.UNKNOWN, text));
+            isOutdated = isOutdated && !plan.isUpToDateIn(folder);
             if (plan.hasMirror() && !folder.isGenerated()) {
                 advice = "; edit that file";
             }
         } catch (AccessDeniedException e) {
             throw e;
         } catch (IOException e) {
-            advice += " after resolving this: " + ContainerdSetup.reason(e);
+            advice += " after resolving this: " + ContainerdSetup.describeFailure(e);
         }
         if (portsOf(registry, port).noneMatch(own -> routes.get(0).leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
             add(
@@ -191,7 +193,7 @@ public final class RuntimeSurvey {
     }
 
     private Stream<Integer> portsOf(Registry registry, int usual) {
-        return settings.allPorts().stream()
+        return settings.registryPorts().stream()
                 .filter(port ->
                         port == usual || registry.equals(settings.ports().get(port)));
     }
@@ -200,9 +202,9 @@ public final class RuntimeSurvey {
         if (!isInstalled("dockerd")) {
             return;
         }
-        DockerDaemon daemon = DockerDaemon.read(root.resolve("etc"));
+        DockerDaemonConfig daemon = DockerDaemonConfig.read(root.resolve("etc"));
         String advice = "; see 'banyan mirror setup docker'";
-        if (daemon.mirrors().stream().anyMatch(mirror -> Loopback.isAt(settings.port(), mirror))) {
+        if (daemon.mirrors().stream().anyMatch(mirror -> Loopback.isLocalPort(settings.port(), mirror))) {
             add(
                     Kind.BROKEN,
                     "registry-mirrors in " + daemon.file() + " names banyan.mirror.port, which serves pushed images"
@@ -215,11 +217,11 @@ public final class RuntimeSurvey {
             boolean isHub = registry.name().equals(Registry.DOCKER_HUB);
             if (isHub
                     && settings.dockerPort()
-                            .filter(port -> Loopback.isAt(port, first))
+                            .filter(port -> Loopback.isLocalPort(port, first))
                             .isPresent()) {
                 add(Kind.USES, "Docker");
             } else if (daemon.settings().at("/features/containerd-snapshotter").asBoolean()) {
-                hosts(hosts, registry, entry.getValue(), Kind.BYPASSES);
+                examineHosts(hosts, registry, entry.getValue(), Kind.BYPASSES);
             } else {
                 add(
                         Kind.BYPASSES,
@@ -238,7 +240,7 @@ public final class RuntimeSurvey {
         }
         PodmanRegistries present = PodmanRegistries.read(root.resolve("etc"));
         for (Registry registry : settings.containerdPorts().keySet()) {
-            for (PodmanRegistries.Entry entry : present.of(registry)) {
+            for (PodmanRegistries.Entry entry : present.entriesFor(registry)) {
                 if (portsOf(registry, 0).anyMatch(entry::startsWithMirror)) {
                     add(Kind.USES, "podman");
                 } else if (!entry.excludes(registry)) {

@@ -28,7 +28,7 @@ final class Toml {
     private Toml() {}
 
     /** Returns the text of a file, or empty if it does not exist. */
-    static Optional<String> text(Path file) throws IOException {
+    static Optional<String> readIfExists(Path file) throws IOException {
         if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
@@ -60,7 +60,7 @@ final class Toml {
     }
 
     /** Returns one line for each key of a table. */
-    static String keys(JsonNode table, String indent) {
+    static String keyValueLines(JsonNode table, String indent) {
         return table.properties().stream()
                 .map(entry -> indent + pair(entry) + "\n")
                 .collect(Collectors.joining());

@@ -2,8 +2,8 @@ package dev.banyan.server.admin.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.server.admin.console.ConsoleSessions.Opened;
-import dev.banyan.server.admin.console.ConsoleSessions.Proof;
+import dev.banyan.server.admin.console.ConsoleSessions.Credentials;
+import dev.banyan.server.admin.console.ConsoleSessions.NewSession;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class ConsoleSessionsTest {
     private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1);
     private final ConsoleSessions sessions = new ConsoleSessions(nanos::get);
 
-    private Opened open(Scope scope) {
+    private NewSession open(Scope scope) {
         return sessions.open(sessions.newCode(scope)).orElseThrow();
     }
 
@@ -20,11 +20,11 @@ class ConsoleSessionsTest {
     void aCodeOpensOneSessionOfItsScope() {
         String code = sessions.newCode(Scope.READING);
 
-        Opened opened = sessions.open(code).orElseThrow();
+        NewSession opened = sessions.open(code).orElseThrow();
 
         assertThat(sessions.scope(opened.proof())).contains(Scope.READING);
         assertThat(sessions.open(code)).as("the second time").isEmpty();
-        assertThat(sessions.scope(new Proof(code, code)))
+        assertThat(sessions.scope(new Credentials(code, code)))
                 .as("a code is no cookie")
                 .isEmpty();
         assertThat(sessions.open(opened.proof().cookie()))
@@ -42,7 +42,7 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionEndsAfterItsTimeHoweverMuchItIsUsed() {
-        Proof proof = open(Scope.ALL).proof();
+        Credentials proof = open(Scope.ALL).proof();
         nanos.addAndGet(ConsoleSessions.SESSION_LIFETIME.toNanos() - 1);
         assertThat(sessions.scope(proof)).contains(Scope.ALL);
         nanos.incrementAndGet();
@@ -58,8 +58,8 @@ class ConsoleSessionsTest {
         }
         assertThat(sessions.open(firstCode)).isEmpty();
 
-        Proof first = open(Scope.ALL).proof();
-        Proof second = open(Scope.ALL).proof();
+        Credentials first = open(Scope.ALL).proof();
+        Credentials second = open(Scope.ALL).proof();
         for (int i = 1; i < ConsoleSessions.SESSIONS_MAX; i++) {
             open(Scope.ALL);
         }
@@ -69,7 +69,7 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionThatWasEndedIsOver() {
-        Proof proof = open(Scope.ALL).proof();
+        Credentials proof = open(Scope.ALL).proof();
         sessions.end(proof);
 
         assertThat(sessions.scope(proof)).isEmpty();

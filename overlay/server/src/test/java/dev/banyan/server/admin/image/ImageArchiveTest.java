@@ -40,7 +40,7 @@ class ImageArchiveTest {
                         new ByteArrayInputStream(tar),
                         Files.createDirectory(work),
                         BYTES_MAX,
-                        DiskBudget.plain().claim(work, "the upload")),
+                        DiskBudget.withoutLimits().claim(work, "the upload")),
                 work,
                 only,
                 List.of(tags),
@@ -70,7 +70,7 @@ class ImageArchiveTest {
             for (byte[] tar : List.of(archive.tar(), TestArchive.gzip(archive.tar()))) {
                 ImageArchive read = read(tar, "");
                 assertThat(names(read)).containsExactly("shop:1", "team/shop:latest", "registry.corp_5000/shop:2");
-                assertThat(blob(read, Sha256.of(APP))).hasBinaryContent(APP);
+                assertThat(blob(read, Sha256.prefixedHex(APP))).hasBinaryContent(APP);
             }
         }
     }
@@ -83,7 +83,11 @@ class ImageArchiveTest {
         ImageArchive read = read(archive);
         assertThat(blob(read, read.sources().get(0).digest()))
                 .content()
-                .containsSubsequence(Sha256.of(BASE), Sha256.of(BASE), "tar+gzip", Sha256.of(TestArchive.gzip(APP)));
+                .containsSubsequence(
+                        Sha256.prefixedHex(BASE),
+                        Sha256.prefixedHex(BASE),
+                        "tar+gzip",
+                        Sha256.prefixedHex(TestArchive.gzip(APP)));
     }
 
     @Test
@@ -121,8 +125,8 @@ class ImageArchiveTest {
         archive.file(
                 "index.json", TestArchive.index(TestArchive.named(archive.blob("index.v1+json", index), "shop:1")));
         ImageArchive read = read(archive);
-        assertThat(read.sources().get(0).digest()).isEqualTo(Sha256.of(index));
-        assertThat(blob(read, Sha256.of(attestation))).exists();
+        assertThat(read.sources().get(0).digest()).isEqualTo(Sha256.prefixedHex(index));
+        assertThat(blob(read, Sha256.prefixedHex(attestation))).exists();
         assertThat(read.notes()).singleElement().asString().endsWith("lacks: linux/arm64");
 
         archive.files.remove("blobs/sha256/" + Sha256.hex(APP));
@@ -142,7 +146,7 @@ class ImageArchiveTest {
         assertThatThrownBy(() -> read(tar, "", "shop:2")).hasMessageContaining("choose one with --image");
         ImageArchive read = read(tar, "v2", "shop:2");
         assertThat(names(read)).containsExactly("shop:2");
-        assertThat(blob(read, Sha256.of(BASE))).doesNotExist();
+        assertThat(blob(read, Sha256.prefixedHex(BASE))).doesNotExist();
     }
 
     @Test
@@ -215,7 +219,9 @@ class ImageArchiveTest {
             try {
                 ImageArchive read = read(tar, "");
                 assertThat(read.sources().get(0).digest()).as("seed=" + seed).isEqualTo(digests.get(seed & 1));
-                assertThat(blob(read, Sha256.of(APP))).as("seed=" + seed).hasBinaryContent(APP);
+                assertThat(blob(read, Sha256.prefixedHex(APP)))
+                        .as("seed=" + seed)
+                        .hasBinaryContent(APP);
             } catch (IOException e) {
                 assertThat(e.getMessage()).as("seed=" + seed).isNotBlank();
             } catch (RuntimeException e) {

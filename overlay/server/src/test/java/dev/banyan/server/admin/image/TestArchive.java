@@ -44,7 +44,7 @@ public final class TestArchive {
     String blob(String type, byte[] content) {
         file("blobs/sha256/" + Sha256.hex(content), content);
         return "'mediaType':'application/vnd.oci.image.%s','digest':'%s','size':%d"
-                .formatted(type, Sha256.of(content), content.length);
+                .formatted(type, Sha256.prefixedHex(content), content.length);
     }
 
     static byte[] config(byte[]... layers) {
@@ -52,7 +52,7 @@ public final class TestArchive {
                 .formatted(
                         Platform.ofThisMachine().architecture(),
                         Stream.of(layers)
-                                .map(layer -> "'" + Sha256.of(layer) + "'")
+                                .map(layer -> "'" + Sha256.prefixedHex(layer) + "'")
                                 .toList()));
     }
 

@@ -138,7 +138,7 @@ class EarlyPullTest {
     /** Returns when {@code web} has sent the headers of its response. */
     private static InputStream startPull(String repository, byte[] blob) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
-                        web.base().resolve("/v2/" + repository + "/blobs/" + Sha256.of(blob)))
+                        web.base().resolve("/v2/" + repository + "/blobs/" + Sha256.prefixedHex(blob)))
                 .build();
         return web.http()
                 .send(request, HttpResponse.BodyHandlers.ofInputStream())
@@ -164,7 +164,7 @@ class EarlyPullTest {
         await().until(() ->
                 Files.exists(stored(repository).resolve(StoredImages.BLOBS).resolve(Sha256.hex(layer))));
         assertThat(Arrays.equals(
-                        web.get(repository + "/blobs/" + Sha256.of(layer))
+                        web.get(repository + "/blobs/" + Sha256.prefixedHex(layer))
                                 .is(200)
                                 .body(),
                         layer))
@@ -237,15 +237,15 @@ class EarlyPullTest {
         ci.put("blocked", "1", index).is(201);
 
         assertThat(web.get("blocked/manifests/1").is(200).body()).isEqualTo(index);
-        String blob = "blocked/blobs/" + Sha256.of(layer);
+        String blob = "blocked/blobs/" + Sha256.prefixedHex(layer);
         assertThat(web.send("HEAD", blob).is(200).header("Content-Length")).isEqualTo("1200000");
         assertThat(web.get(blob, "Range", "bytes=300000-300009").is(206).body())
                 .isEqualTo(Arrays.copyOfRange(layer, 300_000, 300_010));
         assertThat(web.get(blob).is(200).body()).isEqualTo(layer);
 
-        web.get("blocked/blobs/" + Sha256.of(other)).fails(404, "BLOB_UNKNOWN");
+        web.get("blocked/blobs/" + Sha256.prefixedHex(other)).fails(404, "BLOB_UNKNOWN");
         db.get(blob).fails(404, "NAME_UNKNOWN");
-        db.get("blocked/manifests/" + Sha256.of(index)).fails(404, "NAME_UNKNOWN");
+        db.get("blocked/manifests/" + Sha256.prefixedHex(index)).fails(404, "NAME_UNKNOWN");
 
         Files.delete(stored("blocked"));
         ci.put("blocked", "1", index).is(201);
@@ -283,7 +283,7 @@ class EarlyPullTest {
         narrow.put("foreign", "1", TestArchive.json(manifest)).is(201);
 
         web.get("foreign/manifests/1").is(200);
-        web.get("foreign/blobs/" + Sha256.of(secret)).is(503);
+        web.get("foreign/blobs/" + Sha256.prefixedHex(secret)).is(503);
     }
 
     @Test

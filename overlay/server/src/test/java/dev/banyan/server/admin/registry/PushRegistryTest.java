@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PushRegistryTest {
     private static final String EMPTY = "application/vnd.oci.empty.v1+json";
-    private static final String ABSENT = Sha256.of(json("absent"));
+    private static final String ABSENT = Sha256.prefixedHex(json("absent"));
     private static final int UPLOAD_LIMIT = 2 << 20;
 
     @TempDir
@@ -110,7 +110,7 @@ class PushRegistryTest {
     }
 
     private static void assertCreated(Reply reply, byte[] content) {
-        assertThat(reply.is(201).header("Docker-Content-Digest")).isEqualTo(Sha256.of(content));
+        assertThat(reply.is(201).header("Docker-Content-Digest")).isEqualTo(Sha256.prefixedHex(content));
         assertThat(ci.get(reply.location()).is(200).body()).isEqualTo(content);
     }
 
@@ -119,7 +119,7 @@ class PushRegistryTest {
             Reply reply = client.send(method, path).is(200);
             assertThat(Stream.of("Content-Type", "Content-Length", "Docker-Content-Digest")
                             .map(reply::header))
-                    .containsExactly(type, String.valueOf(content.length), Sha256.of(content));
+                    .containsExactly(type, String.valueOf(content.length), Sha256.prefixedHex(content));
             assertThat(reply.body()).isEqualTo(method.equals("GET") ? content : new byte[0]);
         }
     }
@@ -141,8 +141,12 @@ class PushRegistryTest {
 
         for (RegistryClient client : List.of(web, ci, reader)) {
             assertServed(client, "shop/pull/manifests/1", ManifestTypes.OCI_MANIFEST, manifest);
-            assertServed(client, "shop/pull/manifests/" + Sha256.of(manifest), ManifestTypes.OCI_MANIFEST, manifest);
-            String blob = "shop/pull/blobs/" + Sha256.of(layer);
+            assertServed(
+                    client,
+                    "shop/pull/manifests/" + Sha256.prefixedHex(manifest),
+                    ManifestTypes.OCI_MANIFEST,
+                    manifest);
+            String blob = "shop/pull/blobs/" + Sha256.prefixedHex(layer);
             assertServed(client, blob, "application/octet-stream", layer);
             Reply part = client.get(blob, "Range", "bytes=100-199").is(206);
             assertThat(part.body()).isEqualTo(Arrays.copyOfRange(layer, 100, 200));
@@ -152,7 +156,7 @@ class PushRegistryTest {
 
             client.get("shop/pull/manifests/2").fails(404, "MANIFEST_UNKNOWN");
             client.get("shop/pull/manifests/" + ABSENT).fails(404, "MANIFEST_UNKNOWN");
-            client.get("shop/pull/manifests/" + Sha256.of(layer)).fails(404, "MANIFEST_UNKNOWN");
+            client.get("shop/pull/manifests/" + Sha256.prefixedHex(layer)).fails(404, "MANIFEST_UNKNOWN");
             client.get("shop/pull/blobs/" + ABSENT).fails(404, "BLOB_UNKNOWN");
             client.send("HEAD", "shop/pull/manifests/2").is(404);
             client.send("HEAD", "shop/pull/blobs/" + ABSENT).is(404);
@@ -164,9 +168,9 @@ class PushRegistryTest {
     @Test
     void aBlobArrivesInOneRequestOrTwoOrAsAStream() {
         byte[] one = json("one request");
-        assertCreated(ci.send("POST", "shop/blobs/uploads/?digest=" + Sha256.of(one), one), one);
+        assertCreated(ci.send("POST", "shop/blobs/uploads/?digest=" + Sha256.prefixedHex(one), one), one);
         for (byte[] two : List.of(json("two requests"), new byte[0])) {
-            assertCreated(ci.send("PUT", ci.startUpload("shop") + "?digest=" + Sha256.of(two), two), two);
+            assertCreated(ci.send("PUT", ci.startUpload("shop") + "?digest=" + Sha256.prefixedHex(two), two), two);
         }
 
         byte[] streamed = random(2, 300_000);
@@ -175,7 +179,7 @@ class PushRegistryTest {
                 ci.startUpload("shop"),
                 BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(streamed)));
         assertThat(patched.is(202).header("Range")).isEqualTo("0-299999");
-        String escaped = Sha256.of(streamed).replace(":", "%3A");
+        String escaped = Sha256.prefixedHex(streamed).replace(":", "%3A");
         assertCreated(ci.send("PUT", patched.location() + "?digest=" + escaped), streamed);
     }
 
@@ -196,7 +200,7 @@ class PushRegistryTest {
         assertThat(status.header("Range")).isEqualTo("0-2");
         ci.send("PATCH", status.location(), json("def"), "Content-Range", "3-5").is(202);
 
-        String close = upload + "?digest=" + Sha256.of(json("abcdefgh"));
+        String close = upload + "?digest=" + Sha256.prefixedHex(json("abcdefgh"));
         ci.send("PUT", close, json("gh"), "Content-Range", "7-8").is(416);
         assertCreated(ci.send("PUT", close, json("gh"), "Content-Range", "6-7"), json("abcdefgh"));
         ci.get(upload).fails(404, "BLOB_UPLOAD_UNKNOWN");
@@ -236,16 +240,17 @@ class PushRegistryTest {
         ci.put("shop/base", "1", manifest).is(201);
 
         RegistryClient other = grant("other", "shop*", "role=web", "push");
-        String mount = "shop/derived/blobs/uploads/?mount=" + Sha256.of(layer);
+        String mount = "shop/derived/blobs/uploads/?mount=" + Sha256.prefixedHex(layer);
         Reply mounted = other.send("POST", mount + "&from=shop/base").is(201);
-        assertThat(mounted.header("Docker-Content-Digest")).isEqualTo(Sha256.of(layer));
+        assertThat(mounted.header("Docker-Content-Digest")).isEqualTo(Sha256.prefixedHex(layer));
         assertThat(other.get(mounted.location()).body()).isEqualTo(layer);
-        other.send("HEAD", "shop/derived/blobs/" + Sha256.of(layer)).is(200);
+        other.send("HEAD", "shop/derived/blobs/" + Sha256.prefixedHex(layer)).is(200);
         other.put("shop/derived", "1", manifest).is(201);
-        assertThat(web.get("shop/derived/blobs/" + Sha256.of(layer)).body()).isEqualTo(layer);
+        assertThat(web.get("shop/derived/blobs/" + Sha256.prefixedHex(layer)).body())
+                .isEqualTo(layer);
 
         Reply fallback = other.send("POST", "shop/derived/blobs/uploads/?from=shop/base&mount=" + ABSENT);
-        other.send("PUT", fallback.is(202).location() + "?digest=" + Sha256.of(json("x")), json("x"))
+        other.send("PUT", fallback.is(202).location() + "?digest=" + Sha256.prefixedHex(json("x")), json("x"))
                 .is(201);
     }
 
@@ -258,10 +263,12 @@ class PushRegistryTest {
 
         RegistryClient later = grant("later", "shop*", "role=web", "push");
         later.put(name, "2", manifest).fails(400, "MANIFEST_BLOB_UNKNOWN");
-        await().until(() ->
-                later.send("HEAD", name + "/blobs/" + Sha256.of(json("intact"))).status() == 404);
+        await().until(() -> later.send("HEAD", name + "/blobs/" + Sha256.prefixedHex(json("intact")))
+                        .status()
+                == 404);
         later.put(name, "2", later.image(name, "intact")).is(201);
-        assertThat(later.get(name + "/blobs/" + Sha256.of(json("intact"))).body())
+        assertThat(later.get(name + "/blobs/" + Sha256.prefixedHex(json("intact")))
+                        .body())
                 .isEqualTo(json("intact"));
     }
 
@@ -279,10 +286,11 @@ class PushRegistryTest {
         assertThat(new Versions(stored(name), FileOpener.SYSTEM).all()).hasSize(1);
 
         await().until(() -> Files.exists(stored(name)));
-        Path file = stored(name).resolve("blobs").resolve(Sha256.of(layer).replace(':', '/'));
+        Path file =
+                stored(name).resolve("blobs").resolve(Sha256.prefixedHex(layer).replace(':', '/'));
         Files.write(file, random(8, layer.length));
         RegistryClient again = grant("again", "shop*", "role=web", "push");
-        again.send("PUT", again.startUpload(name) + "?digest=" + Sha256.of(layer), layer)
+        again.send("PUT", again.startUpload(name) + "?digest=" + Sha256.prefixedHex(layer), layer)
                 .is(201);
         again.put(name, "3", manifest).is(201);
         await().untilAsserted(() -> assertThat(file).hasBinaryContent(layer));
@@ -314,14 +322,14 @@ class PushRegistryTest {
 
     /** All that a client can observe of some requests about a manifest and a layer, without their digests and the IDs of uploads. */
     private static List<String> probe(byte[] manifest, byte[] layer) {
-        String digest = Sha256.of(layer);
+        String digest = Sha256.prefixedHex(layer);
         byte[] referring = json("{'schemaVersion':2,'config':" + descriptor(EMPTY, layer) + "}");
         return Stream.of(
                         ci.send("HEAD", "shop/blobs/" + digest),
                         ci.get("shop/blobs/" + digest),
                         ci.get("bank/blobs/" + digest),
                         ci.send("DELETE", "shop/blobs/" + digest),
-                        ci.get("shop/manifests/" + Sha256.of(manifest)),
+                        ci.get("shop/manifests/" + Sha256.prefixedHex(manifest)),
                         ci.send("POST", "shop/blobs/uploads/?from=bank&mount=" + digest),
                         ci.send("POST", "shop/blobs/uploads/?mount=" + digest),
                         ci.put("shop", "stolen", referring),
@@ -356,7 +364,8 @@ class PushRegistryTest {
         RegistryClient db = grant("db", "shop*", "role=db", "push,remove");
         db.get("shop/wide/manifests/1").is(404);
         db.get("shop/wide/tags/list").is(404);
-        db.get("shop/wide/blobs/" + Sha256.of(json("for all web servers"))).is(404);
+        db.get("shop/wide/blobs/" + Sha256.prefixedHex(json("for all web servers")))
+                .is(404);
         db.send("DELETE", "shop/wide/manifests/1").is(404);
         assertThat(db.put("shop/wide", "1", db.image("shop/wide", "db")).fails(409, "DENIED"))
                 .contains("no member that responds matches role=db");
@@ -416,9 +425,9 @@ class PushRegistryTest {
         byte[] amd = ci.image("shop/multi", "amd64", json("amd"));
         byte[] arm = ci.image("shop/multi", "arm64", json("arm"));
         assertCreated(ci.put("shop/multi", amd), amd);
-        assertServed(web, "shop/multi/manifests/" + Sha256.of(amd), ManifestTypes.OCI_MANIFEST, amd);
+        assertServed(web, "shop/multi/manifests/" + Sha256.prefixedHex(amd), ManifestTypes.OCI_MANIFEST, amd);
         assertThat(web.tags("shop/multi/tags/list")).isEmpty();
-        await().untilAsserted(() -> assertThat(run("image", "status", "shop/multi@" + Sha256.of(amd), "--json")
+        await().untilAsserted(() -> assertThat(run("image", "status", "shop/multi@" + Sha256.prefixedHex(amd), "--json")
                         .at("/members/0/state")
                         .asText())
                 .isEqualTo("READY"));
@@ -428,11 +437,11 @@ class PushRegistryTest {
         ci.put("shop/multi", "1", index).is(201);
         assertServed(web, "shop/multi/manifests/1", ManifestTypes.OCI_INDEX, index);
 
-        run("image", "remove", "shop/multi@" + Sha256.of(index), "--json");
+        run("image", "remove", "shop/multi@" + Sha256.prefixedHex(index), "--json");
         assertThat(run("image", "list", "shop/multi", "--json")).isEmpty();
         for (RegistryClient client : List.of(ci, web)) {
             client.get("shop/multi/manifests/1").is(404);
-            client.get("shop/multi/manifests/" + Sha256.of(arm)).is(404);
+            client.get("shop/multi/manifests/" + Sha256.prefixedHex(arm)).is(404);
         }
     }
 
@@ -458,10 +467,13 @@ class PushRegistryTest {
         ci.send("DELETE", "shop/tags/manifests/B").is(202);
         assertThat(web.tags(list)).containsExactly("a", "c");
         ci.send("DELETE", "shop/tags/manifests/B").fails(404, "MANIFEST_UNKNOWN");
-        ci.send("DELETE", "shop/tags/blobs/" + Sha256.of(json("tagged"))).fails(405, "UNSUPPORTED");
+        ci.send("DELETE", "shop/tags/blobs/" + Sha256.prefixedHex(json("tagged")))
+                .fails(405, "UNSUPPORTED");
         ci.blob("shop/tags", EMPTY, json("unused"));
-        ci.send("DELETE", "shop/tags/blobs/" + Sha256.of(json("unused"))).is(202);
-        ci.send("DELETE", "shop/tags/blobs/" + Sha256.of(json("unused"))).fails(404, "BLOB_UNKNOWN");
+        ci.send("DELETE", "shop/tags/blobs/" + Sha256.prefixedHex(json("unused")))
+                .is(202);
+        ci.send("DELETE", "shop/tags/blobs/" + Sha256.prefixedHex(json("unused")))
+                .fails(404, "BLOB_UNKNOWN");
     }
 
     @Test
@@ -474,14 +486,14 @@ class PushRegistryTest {
         byte[] bundle = index(",'subject':" + descriptor(ManifestTypes.OCI_MANIFEST, image));
 
         // A referrer may precede its subject, and may have a tag.
-        assertThat(ci.put(name, sbom).is(201).header("OCI-Subject")).isEqualTo(Sha256.of(image));
+        assertThat(ci.put(name, sbom).is(201).header("OCI-Subject")).isEqualTo(Sha256.prefixedHex(image));
         assertThat(ci.put(name, "1", image).is(201).header("OCI-Subject")).isEmpty();
         assertThat(ci.put(name, "signed", signature).is(201).header("OCI-Subject"))
-                .isEqualTo(Sha256.of(image));
+                .isEqualTo(Sha256.prefixedHex(image));
         ci.put(name, bundle).is(201);
 
         for (RegistryClient client : List.of(reader, web)) {
-            String path = name + "/referrers/" + Sha256.of(image);
+            String path = name + "/referrers/" + Sha256.prefixedHex(image);
             Reply all = client.get(path).is(200);
             assertThat(all.header("Content-Type")).isEqualTo(ManifestTypes.OCI_INDEX);
             assertThat(all.header("OCI-Filters-Applied")).isEmpty();
@@ -496,19 +508,20 @@ class PushRegistryTest {
                             descriptor(ManifestTypes.OCI_INDEX, bundle));
             for (String filter :
                     List.of("?artifactType=application%2Fspdx%2Bjson", "?artifactType=application/spdx+json")) {
-                assertThat(client.referrers(name, image, filter)).containsExactly(Sha256.of(sbom));
+                assertThat(client.referrers(name, image, filter)).containsExactly(Sha256.prefixedHex(sbom));
                 assertThat(client.get(path + filter).header("OCI-Filters-Applied"))
                         .isEqualTo("artifactType");
             }
-            assertServed(client, name + "/manifests/" + Sha256.of(sbom), ManifestTypes.OCI_MANIFEST, sbom);
+            assertServed(client, name + "/manifests/" + Sha256.prefixedHex(sbom), ManifestTypes.OCI_MANIFEST, sbom);
             assertThat(client.referrers(name, json("absent"), "")).isEmpty();
             assertThat(client.referrers("shop/none", image, "")).isEmpty();
             client.get(name + "/referrers/sha256:12").fails(400, "DIGEST_INVALID");
             assertThat(client.tags(name + "/tags/list")).containsExactly("1", "signed");
         }
 
-        ci.send("DELETE", name + "/manifests/" + Sha256.of(signature)).is(202);
-        assertThat(web.referrers(name, image, "")).containsExactlyInAnyOrder(Sha256.of(sbom), Sha256.of(bundle));
+        ci.send("DELETE", name + "/manifests/" + Sha256.prefixedHex(signature)).is(202);
+        assertThat(web.referrers(name, image, ""))
+                .containsExactlyInAnyOrder(Sha256.prefixedHex(sbom), Sha256.prefixedHex(bundle));
     }
 
     @Test
@@ -520,12 +533,12 @@ class PushRegistryTest {
                 .toList();
         referrers.forEach(referrer -> ci.put(name, referrer).is(201));
 
-        Reply first = web.get(name + "/referrers/" + Sha256.of(subject));
+        Reply first = web.get(name + "/referrers/" + Sha256.prefixedHex(subject));
         Reply second = web.get(first.header("Link").replaceAll("<|>; rel=\"next\"", ""));
         assertThat(second.header("Link")).isEmpty();
         assertThat(Stream.of(first, second).flatMap(page -> page.json().findValuesAsText("digest").stream()))
                 .containsExactlyInAnyOrderElementsOf(
-                        referrers.stream().map(Sha256::of).toList());
+                        referrers.stream().map(Sha256::prefixedHex).toList());
     }
 
     @Test
@@ -537,14 +550,14 @@ class PushRegistryTest {
         run("image", "push", archive.toString(), "--keep", "2", "--where", "role=web", "--json");
         byte[] first = ci.get(name + "/manifests/1").is(200).body();
         byte[] sbom = ci.artifact(name, first, EMPTY, "");
-        String fallback = Sha256.of(first).replace(':', '-');
+        String fallback = Sha256.prefixedHex(first).replace(':', '-');
         ci.put(name, sbom).is(201);
         ci.put(name, fallback, index("", sbom)).is(201);
         ci.put(name, fallback + ".sig", ci.image(name, "cosign")).is(201);
 
         ci.put(name, "2", ci.image(name, "second")).is(201);
         assertThat(web.tags(name + "/tags/list")).containsExactly("1", "2", fallback, fallback + ".sig");
-        assertThat(web.referrers(name, first, "")).containsExactly(Sha256.of(sbom));
+        assertThat(web.referrers(name, first, "")).containsExactly(Sha256.prefixedHex(sbom));
 
         ci.put(name, "3", ci.image(name, "third")).is(201);
         for (RegistryClient client : List.of(ci, web)) {

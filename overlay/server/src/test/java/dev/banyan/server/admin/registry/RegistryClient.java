@@ -113,13 +113,14 @@ public record RegistryClient(HttpClient http, URI base, String password) {
     }
 
     static String descriptor(String type, byte[] content) {
-        return "{'mediaType':'%s','digest':'%s','size':%d}".formatted(type, Sha256.of(content), content.length);
+        return "{'mediaType':'%s','digest':'%s','size':%d}"
+                .formatted(type, Sha256.prefixedHex(content), content.length);
     }
 
     /** Uploads a blob unless the registry has it, and returns its descriptor. */
     String blob(String repository, String type, byte[] content) {
-        if (send("HEAD", repository + "/blobs/" + Sha256.of(content)).status() != 200) {
-            send("PUT", startUpload(repository) + "?digest=" + Sha256.of(content), content)
+        if (send("HEAD", repository + "/blobs/" + Sha256.prefixedHex(content)).status() != 200) {
+            send("PUT", startUpload(repository) + "?digest=" + Sha256.prefixedHex(content), content)
                     .is(201);
         }
         return descriptor(type, content);
@@ -171,7 +172,7 @@ public record RegistryClient(HttpClient http, URI base, String password) {
     }
 
     public Reply put(String repository, byte[] manifest) {
-        return put(repository, Sha256.of(manifest), manifest);
+        return put(repository, Sha256.prefixedHex(manifest), manifest);
     }
 
     List<String> tags(String path) {
@@ -186,7 +187,7 @@ public record RegistryClient(HttpClient http, URI base, String password) {
 
     /** The digests of the referrers on the first page. */
     public List<String> referrers(String repository, byte[] subject, String query) {
-        return get(repository + "/referrers/" + Sha256.of(subject) + query)
+        return get(repository + "/referrers/" + Sha256.prefixedHex(subject) + query)
                 .is(200)
                 .json()
                 .path("manifests")

@@ -80,7 +80,7 @@ class RegistryConformanceTest {
     }
 
     private static String path(String repository, byte[] manifest) {
-        return repository + "/manifests/" + Sha256.of(manifest);
+        return repository + "/manifests/" + Sha256.prefixedHex(manifest);
     }
 
     private static void assertStatus(int status, String... paths) {
@@ -92,7 +92,7 @@ class RegistryConformanceTest {
     }
 
     private static String etag(byte[] content) {
-        return '"' + Sha256.of(content) + '"';
+        return '"' + Sha256.prefixedHex(content) + '"';
     }
 
     @Test
@@ -127,7 +127,7 @@ class RegistryConformanceTest {
         ci.send("DELETE", path("digest", bad)).is(202);
 
         assertStatus(404, path("digest", bad), "digest/manifests/prod", "digest/manifests/2");
-        assertStatus(200, path("digest", good), "digest/blobs/" + Sha256.of(json("good")));
+        assertStatus(200, path("digest", good), "digest/blobs/" + Sha256.prefixedHex(json("good")));
         assertThat(ci.tags("digest/tags/list")).isEmpty();
         ci.send("DELETE", path("digest", bad)).fails(404, "MANIFEST_UNKNOWN");
         ci.send("DELETE", path("nowhere", bad)).is(404);
@@ -158,8 +158,8 @@ class RegistryConformanceTest {
         assertThat(nodes.at("issuer", "image", "remove", "command:prod")
                         .succeeds()
                         .out())
-                .contains(Sha256.of(second), Sha256.of(removed))
-                .doesNotContain(Sha256.of(first));
+                .contains(Sha256.prefixedHex(second), Sha256.prefixedHex(removed))
+                .doesNotContain(Sha256.prefixedHex(first));
 
         assertStatus(404, "command/manifests/prod", path("command", second), path("command", removed));
         assertStatus(200, path("command", first), path("command", kept));
@@ -173,9 +173,10 @@ class RegistryConformanceTest {
         ci.put("parts", "1", index).is(201);
 
         Reply refused = ci.send("DELETE", path("parts", part));
-        assertThat(refused.fails(405, "UNSUPPORTED")).contains(Sha256.of(index));
+        assertThat(refused.fails(405, "UNSUPPORTED")).contains(Sha256.prefixedHex(index));
         assertThat(refused.header("Allow")).isEqualTo("GET, HEAD, PUT");
-        nodes.at("issuer", "image", "remove", "parts@" + Sha256.of(part)).fails("is part of " + Sha256.of(index));
+        nodes.at("issuer", "image", "remove", "parts@" + Sha256.prefixedHex(part))
+                .fails("is part of " + Sha256.prefixedHex(index));
 
         ci.send("DELETE", path("parts", index)).is(202);
         assertStatus(200, path("parts", part));
@@ -189,11 +190,11 @@ class RegistryConformanceTest {
         push(ci, "source", "stored", "1");
 
         for (byte[] content : List.of(json("waiting"), json("stored"))) {
-            String blob = "/blobs/" + Sha256.of(content);
+            String blob = "/blobs/" + Sha256.prefixedHex(content);
             for (String from : List.of("&from=source", "")) {
                 ci.get("target" + blob).fails(404, "BLOB_UNKNOWN");
                 ci.send("DELETE", "target" + blob).fails(404, "BLOB_UNKNOWN");
-                Reply mounted = ci.send("POST", "target/blobs/uploads/?mount=" + Sha256.of(content) + from);
+                Reply mounted = ci.send("POST", "target/blobs/uploads/?mount=" + Sha256.prefixedHex(content) + from);
                 assertThat(ci.get(mounted.is(201).location()).body()).isEqualTo(content);
 
                 ci.send("DELETE", "target" + blob).is(202);
@@ -205,7 +206,7 @@ class RegistryConformanceTest {
 
     @Test
     void aMountedBlobOutlivesItsSource() {
-        String digest = Sha256.of(json("moved"));
+        String digest = Sha256.prefixedHex(json("moved"));
         ci.blob("from", EMPTY, json("moved"));
         ci.send("POST", "to/blobs/uploads/?from=from&mount=" + digest).is(201);
 
@@ -217,11 +218,11 @@ class RegistryConformanceTest {
 
     @Test
     void aSinglePostWithAnotherDigestStoresNothing() {
-        String digest = Sha256.of(json("expected"));
+        String digest = Sha256.prefixedHex(json("expected"));
         ci.send("POST", "single/blobs/uploads/?digest=" + digest, json("other")).fails(400, "DIGEST_INVALID");
 
         ci.get("single/blobs/" + digest).is(404);
-        ci.get("single/blobs/" + Sha256.of(json("other"))).is(404);
+        ci.get("single/blobs/" + Sha256.prefixedHex(json("other"))).is(404);
     }
 
     @Test
@@ -244,7 +245,7 @@ class RegistryConformanceTest {
         RegistryClient api = new RegistryClient(ci.http(), ci.base(), "");
         Reply members = api.send("DELETE", "/v1/members", "Authorization", "Bearer " + ci.password());
         assertThat(members.is(405).header("Allow")).isEqualTo("GET, HEAD");
-        assertThat(ci.send("DELETE", "errors/blobs/" + Sha256.of(json("layer")))
+        assertThat(ci.send("DELETE", "errors/blobs/" + Sha256.prefixedHex(json("layer")))
                         .is(405)
                         .header("Allow"))
                 .isEqualTo("GET, HEAD");
@@ -285,7 +286,7 @@ class RegistryConformanceTest {
     @Test
     void aConditionalPullSendsOnlyWhatTheClientLacks() {
         byte[] manifest = push(ci, "cached", "layer", "1");
-        String blob = "cached/blobs/" + Sha256.of(json("layer"));
+        String blob = "cached/blobs/" + Sha256.prefixedHex(json("layer"));
 
         for (RegistryClient client : List.of(ci, mirror)) {
             client.get("cached/manifests/1", "If-None-Match", "W/" + etag(manifest))
@@ -322,7 +323,7 @@ class RegistryConformanceTest {
         byte[] blob = new byte[5_000_001];
         new Random(1).nextBytes(blob);
 
-        assertThat(sendAsOneChunk("POST /v2/chunk/blobs/uploads/?digest=" + Sha256.of(blob), blob))
+        assertThat(sendAsOneChunk("POST /v2/chunk/blobs/uploads/?digest=" + Sha256.prefixedHex(blob), blob))
                 .isEqualTo(201);
     }
 
@@ -352,7 +353,8 @@ class RegistryConformanceTest {
         ci.send("PUT", "cache/manifests/nested", nested).is(201);
         ci.put("cache", "empty", index("")).is(201);
 
-        assertThat(mirror.get("cache/blobs/" + Sha256.of(json("no JSON"))).body())
+        assertThat(mirror.get("cache/blobs/" + Sha256.prefixedHex(json("no JSON")))
+                        .body())
                 .isEqualTo(json("no JSON"));
         assertThat(ci.get("cache/manifests/nested").header("Content-Type")).isEqualTo(ManifestTypes.OCI_INDEX);
         ci.send(

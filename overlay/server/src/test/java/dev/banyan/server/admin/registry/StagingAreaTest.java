@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StagingAreaTest {
     private static final StagingArea.Owner CI = new StagingArea.Owner("ci", "shop");
     private static final byte[] PART = {1, 2, 3};
-    private static final String DIGEST = Sha256.of(PART);
+    private static final String DIGEST = Sha256.prefixedHex(PART);
 
     @TempDir
     Path state;
@@ -37,7 +37,8 @@ class StagingAreaTest {
     @BeforeEach
     void open() {
         directory = state.resolve("uploads");
-        staging = new StagingArea(directory, new UploadLimits(Long.MAX_VALUE), DiskBudget.plain(), () -> nowNanos);
+        staging = new StagingArea(
+                directory, new UploadLimits(Long.MAX_VALUE), DiskBudget.withoutLimits(), () -> nowNanos);
     }
 
     /** Sends one part after each step. */
@@ -64,14 +65,14 @@ class StagingAreaTest {
     }
 
     private void uploadBlob() throws IOException {
-        BlobUpload upload = staging.start(CI);
+        BlobUpload upload = staging.startUpload(CI);
         append(upload, () -> {});
         staging.complete(upload, DIGEST);
     }
 
     private void pass(Duration time) {
         nowNanos += time.toNanos();
-        staging.expire();
+        staging.deleteExpired();
     }
 
     private static void assertRefused(int status, ThrowingCallable request) {
@@ -82,26 +83,26 @@ class StagingAreaTest {
 
     @Test
     void anAbandonedUploadIsDeleted() throws IOException {
-        BlobUpload upload = staging.start(CI);
+        BlobUpload upload = staging.startUpload(CI);
         append(upload, () -> {});
         pass(UploadLimits.IDLE_TIMEOUT);
-        assertThat(staging.upload(CI, upload.id()).bytes()).isEqualTo(3);
+        assertThat(staging.requireUpload(CI, upload.id()).bytes()).isEqualTo(3);
 
         pass(Duration.ofNanos(1));
-        assertRefused(404, () -> staging.upload(CI, upload.id()));
+        assertRefused(404, () -> staging.requireUpload(CI, upload.id()));
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
     void anUploadThatMakesProgressNeverExpiresNorDoTheBlobsBeforeIt() throws IOException {
         uploadBlob();
-        BlobUpload upload = staging.start(CI);
+        BlobUpload upload = staging.startUpload(CI);
         Runnable[] steps = new Runnable[24 * 12];
         Arrays.fill(steps, (Runnable) () -> pass(Duration.ofMinutes(5)));
 
         append(upload, steps);
         assertThat(upload.bytes()).isEqualTo(3L * steps.length);
-        staging.complete(upload, Sha256.of(Files.readAllBytes(upload.file())));
+        staging.complete(upload, Sha256.prefixedHex(Files.readAllBytes(upload.file())));
         pass(StagingArea.BLOB_TIMEOUT);
 
         assertThat(staging.find(CI, DIGEST)).isPresent();
@@ -111,10 +112,10 @@ class StagingAreaTest {
     void completedPushesDoNotKeepTheBlobOfAnAbandonedOne() throws IOException {
         uploadBlob();
         pass(StagingArea.BLOB_TIMEOUT);
-        String empty = Sha256.of(new byte[0]);
-        staging.complete(staging.start(CI), empty);
-        staging.release(CI, List.of(empty));
-        staging.start(new StagingArea.Owner("ci", "bank"));
+        String empty = Sha256.prefixedHex(new byte[0]);
+        staging.complete(staging.startUpload(CI), empty);
+        staging.releaseBlobs(CI, List.of(empty));
+        staging.startUpload(new StagingArea.Owner("ci", "bank"));
 
         pass(Duration.ofNanos(1));
         assertThat(staging.find(CI, DIGEST)).isEmpty();
@@ -122,7 +123,7 @@ class StagingAreaTest {
 
     @Test
     void anInterruptedRequestCanBeResumedButNotJoined() throws IOException {
-        BlobUpload upload = staging.start(CI);
+        BlobUpload upload = staging.startUpload(CI);
         assertRefused(
                 408,
                 () -> append(upload, () -> assertRefused(416, () -> append(upload)), () -> {
@@ -130,7 +131,7 @@ class StagingAreaTest {
                 }));
 
         staging.append(upload, OptionalLong.of(3), body(OptionalLong.of(3), () -> {}));
-        staging.complete(upload, Sha256.of(new byte[] {1, 2, 3, 1, 2, 3}));
+        staging.complete(upload, Sha256.prefixedHex(new byte[] {1, 2, 3, 1, 2, 3}));
         assertThat(upload.file()).hasSize(6);
     }
 
@@ -152,14 +153,14 @@ class StagingAreaTest {
     @Test
     void aBlobOfAStoredImageIsDeletedSooner() throws IOException {
         uploadBlob();
-        staging.release(CI, List.of(DIGEST));
+        staging.releaseBlobs(CI, List.of(DIGEST));
         pass(StagingArea.RELEASE_DELAY.plusNanos(1));
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
     void anUploadBeyondTheDiskIsRefusedBeforeItsFirstByte() throws IOException {
-        BlobUpload upload = staging.start(CI);
+        BlobUpload upload = staging.startUpload(CI);
         assertThatThrownBy(() -> staging.append(upload, OptionalLong.empty(), body(OptionalLong.of(1L << 60))))
                 .isInstanceOf(NoSpaceException.class);
         assertThat(directory).isEmptyDirectory();
@@ -168,19 +169,20 @@ class StagingAreaTest {
     @Test
     void aGrantAtItsLimitWaitsForAnIdleUploadAndDoesNotBlockOthers() throws IOException {
         for (int count = 0; count < StagingArea.UPLOADS_MAX; count++) {
-            staging.start(CI);
+            staging.startUpload(CI);
         }
-        assertRefused(429, () -> staging.start(CI));
-        assertThat(staging.start(new StagingArea.Owner("other", "shop")).file()).exists();
+        assertRefused(429, () -> staging.startUpload(CI));
+        assertThat(staging.startUpload(new StagingArea.Owner("other", "shop")).file())
+                .exists();
 
         pass(UploadLimits.REPLACEABLE_AFTER);
-        assertThat(staging.start(CI).file()).exists();
+        assertThat(staging.startUpload(CI).file()).exists();
     }
 
     @Test
     void aRestartDeletesEverything() throws IOException {
         uploadBlob();
-        staging.start(CI);
+        staging.startUpload(CI);
         open();
         assertThat(directory).doesNotExist();
     }

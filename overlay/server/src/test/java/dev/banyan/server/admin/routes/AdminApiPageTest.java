@@ -75,7 +75,7 @@ class AdminApiPageTest {
     @ParameterizedTest
     @MethodSource("rows")
     void aDocumentedRequestHasARouteAndNeedsTheDocumentedToken(Row row) throws Exception {
-        assertThat(status(row, node.token.digits())).isNotIn(401, 403, 404, 405);
+        assertThat(status(row, node.token.secret())).isNotIn(401, 403, 404, 405);
         assertThat(status(row, "wrong") == 401).isEqualTo(!row.access().equals("none"));
         assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().matches("admin|topic"));
         assertThat(status(row, TOPIC_TOKEN) != 403)

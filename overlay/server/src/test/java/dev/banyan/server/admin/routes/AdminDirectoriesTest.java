@@ -80,7 +80,7 @@ class AdminDirectoriesTest {
         CompletableFuture<SendReport> begun = new CompletableFuture<>();
         node.backend.send = begun::join;
         HttpRequest request = node.request("/v1/send")
-                .header("Authorization", "Bearer " + node.token.digits())
+                .header("Authorization", "Bearer " + node.token.secret())
                 .POST(HttpRequest.BodyPublishers.ofString("{\"file\": \"" + directory + "\"}"))
                 .build();
         try (Stream<String> lines = HttpClient.newHttpClient()

@@ -58,7 +58,7 @@ class AdminErrorsTest {
 
     @Test
     void refusesEveryTokenButItsOwn() throws Exception {
-        String digits = node.token.digits();
+        String digits = node.token.secret();
         for (String header : new String[] {
             "Bearer " + digits.substring(1),
             "Bearer " + digits + "0",
@@ -376,7 +376,7 @@ class AdminErrorsTest {
     private static void assertUnknown(HttpResponse<String> answer) {
         assertRefused(answer, 401, "Authorization: Bearer TOKEN");
         assertThat(answer.headers().allValues("WWW-Authenticate")).containsExactly("Bearer");
-        assertThat(answer.body()).doesNotContain(node.token.digits());
+        assertThat(answer.body()).doesNotContain(node.token.secret());
     }
 
     private static void assertRefused(HttpResponse<String> answer, int status, String named) {

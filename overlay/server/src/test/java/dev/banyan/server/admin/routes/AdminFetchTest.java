@@ -103,7 +103,7 @@ class AdminFetchTest {
         CompletableFuture<SendReport> begun = new CompletableFuture<>();
         node.backend.preload = () -> begun;
         HttpRequest request = node.request("/v1/preload")
-                .header("Authorization", "Bearer " + node.token.digits())
+                .header("Authorization", "Bearer " + node.token.secret())
                 .POST(HttpRequest.BodyPublishers.ofString("{\"url\": \"http://h/f\"}"))
                 .build();
         try (Stream<String> lines = HttpClient.newHttpClient()

@@ -104,7 +104,7 @@ class AdminLogTest {
         CompletableFuture<ByteString> rest = new CompletableFuture<>();
         node.backend.fetch = () -> CompletableFuture.completedFuture(new TwoBytes(rest));
         HttpRequest request = node.request("/v1/fetch")
-                .header("Authorization", "Bearer " + node.token.digits())
+                .header("Authorization", "Bearer " + node.token.secret())
                 .POST(HttpRequest.BodyPublishers.ofString("{\"url\": \"http://h/f\"}"))
                 .build();
         try (InputStream body = HttpClient.newHttpClient()

@@ -98,14 +98,14 @@ final class AdminNode implements AutoCloseable {
     }
 
     HttpResponse<String> sendAsKnown(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return send(request.header("Authorization", "Bearer " + token.digits()));
+        return send(request.header("Authorization", "Bearer " + token.secret()));
     }
 
     /** Returns when the answer begins. */
     HttpResponse<Stream<String>> open(String path) throws IOException, InterruptedException {
         return client.send(
                 request(path)
-                        .header("Authorization", "Bearer " + token.digits())
+                        .header("Authorization", "Bearer " + token.secret())
                         .build(),
                 HttpResponse.BodyHandlers.ofLines());
     }
@@ -169,7 +169,7 @@ final class AdminNode implements AutoCloseable {
     }
 
     String bearer() {
-        return "Authorization: Bearer " + token.digits();
+        return "Authorization: Bearer " + token.secret();
     }
 
     static JsonNode json(String body) {

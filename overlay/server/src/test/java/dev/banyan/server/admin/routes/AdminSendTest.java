@@ -55,7 +55,7 @@ class AdminSendTest {
     }
 
     private static WebSocket socket(String path, RecordingListener ear) {
-        return node.socket(path, node.token.digits(), ear);
+        return node.socket(path, node.token.secret(), ear);
     }
 
     private static ByteBuffer utf8(String text) {
@@ -152,7 +152,7 @@ class AdminSendTest {
     void contentMayTakeLongerToComeThanAConnectionMayBeIdle() throws Exception {
         try (AdminNode impatient = new AdminNode(SHORT_IDLE_TIMEOUT)) {
             RecordingListener ear = new RecordingListener();
-            WebSocket socket = impatient.socket("/v1/send?name=late", impatient.token.digits(), ear);
+            WebSocket socket = impatient.socket("/v1/send?name=late", impatient.token.secret(), ear);
             CompletableFuture.runAsync(
                             () -> socket.sendText(END, true).join(),
                             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS))
@@ -167,7 +167,7 @@ class AdminSendTest {
         try (AdminNode impatient = new AdminNode(SHORT_IDLE_TIMEOUT)) {
             impatient.backend.backPressure = Duration.ofSeconds(7);
             RecordingListener ear = new RecordingListener();
-            WebSocket socket = impatient.socket("/v1/send?name=slow", impatient.token.digits(), ear);
+            WebSocket socket = impatient.socket("/v1/send?name=slow", impatient.token.secret(), ear);
             for (int i = 0; i < 100; i++) {
                 socket.sendBinary(utf8("x"), true).join();
             }
@@ -184,7 +184,7 @@ class AdminSendTest {
         try (AdminNode narrow = new AdminNode(
                 TestAdminSettings.of("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
             narrow.backend.backPressure = Duration.ofHours(1);
-            WebSocket socket = narrow.socket("/v1/send?name=blocked", narrow.token.digits(), new RecordingListener());
+            WebSocket socket = narrow.socket("/v1/send?name=blocked", narrow.token.secret(), new RecordingListener());
             assertThatThrownBy(() -> {
                         for (int i = 0; i < 256; i++) {
                             socket.sendBinary(ByteBuffer.allocate(1 << 19), true)

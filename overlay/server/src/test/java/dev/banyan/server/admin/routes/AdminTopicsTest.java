@@ -68,7 +68,7 @@ class AdminTopicsTest {
     }
 
     private static WebSocket socket(String path, RecordingListener ear) {
-        return socket(path, node.token.digits(), ear);
+        return socket(path, node.token.secret(), ear);
     }
 
     @Test

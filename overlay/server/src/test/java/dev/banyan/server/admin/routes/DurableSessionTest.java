@@ -15,14 +15,14 @@ class DurableSessionTest {
     private final DurableSession session = new DurableSession("t");
 
     private static String send(DurableSession to) {
-        return to.number(EVENT).toCompletableFuture().join().line().ack();
+        return to.assignAck(EVENT).toCompletableFuture().join().line().ack();
     }
 
     @Test
     void pausesUntilTheClientAcknowledges() {
         String first = send(session);
         IntStream.range(1, DurableSession.UNACKNOWLEDGED_MAX).forEach(i -> send(session));
-        CompletionStage<SubscriptionEvent> held = session.number(EVENT);
+        CompletionStage<SubscriptionEvent> held = session.assignAck(EVENT);
         assertThat(held).isNotDone();
 
         assertThat(session.acknowledge(first)).isTrue();

@@ -267,7 +267,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Optional<CompletionStage<WhyReport>> why(String member) {
+    public Optional<CompletionStage<WhyReport>> explainParent(String member) {
         calls.add("why " + member);
         return member.equals("node-4")
                 ? Optional.of(CompletableFuture.completedFuture(new WhyReport(member, ENTRY, new TreeMap<>())))
@@ -281,7 +281,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Optional<TransferMembers> members(String id) {
+    public Optional<TransferMembers> recipientProgress(String id) {
         calls.add("members " + id);
         return id.equals(ID) ? Optional.of(MEMBERS) : Optional.empty();
     }
@@ -299,7 +299,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public CompletionStage<?> ended(String id, Duration wait) {
+    public CompletionStage<?> whenEnded(String id, Duration wait) {
         if (!wait.isZero()) {
             calls.add("wait " + wait.toSeconds());
         }
@@ -307,7 +307,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Optional<SendReport> sent(String id) {
+    public Optional<SendReport> sendReport(String id) {
         calls.add("sent " + id);
         return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
     }
@@ -370,7 +370,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Optional<SendReport> limit(String id, long bitsPerSecond) {
+    public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
         calls.add("limit " + id + " to " + bitsPerSecond);
         return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
     }
@@ -478,7 +478,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public CompletionStage<List<Receipt>> claim(
+    public CompletionStage<List<Receipt>> claimKey(
             String topic, String key, int count, Duration timeout, Future<?> ended) {
         return CompletableFuture.completedFuture(List.of());
     }
@@ -512,7 +512,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public CompletionStage<?> left() {
+    public CompletionStage<?> whenLeft() {
         return new CompletableFuture<>();
     }
 
@@ -548,7 +548,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public StateTable<byte[]> state(String table) {
+    public StateTable<byte[]> stateTable(String table) {
         return tables.table(table, TopicCodec.bytes());
     }
 
@@ -561,7 +561,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     private final class Alone implements QueryService.Group {
         @Override
         public void ask(StateMessage.Asked question, Collection<String> members) {
-            questions.asked(question);
+            questions.queryReceived(question);
         }
 
         @Override
@@ -580,12 +580,12 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
         }
 
         @Override
-        public List<String> named(List<String> namesAndLabels) {
+        public List<String> resolveNames(List<String> namesAndLabels) {
             return namesAndLabels;
         }
 
         @Override
-        public Executor callbacks() {
+        public Executor callbackExecutor() {
             return Runnable::run;
         }
     }

@@ -24,7 +24,7 @@ class GrantIsolationTest {
         String code = consoles.newCode(caller("person"));
 
         for (int job = 0; job < 300; job++) {
-            consoles.newCode(caller("ci").withStatedJob("job " + job));
+            consoles.newCode(caller("ci").withReportedJob("job " + job));
         }
 
         assertThat(consoles.open(code)).isPresent();

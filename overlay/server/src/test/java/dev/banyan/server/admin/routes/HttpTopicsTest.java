@@ -321,7 +321,10 @@ class HttpTopicsTest {
                             .header("traceparent", "nonsense")
                             .header("tracestate", "a=1"),
                     "m");
-            post(400, request("t.traced/messages").header("Banyan-Header-" + KeyedPublication.HEADER, "forged"), "m");
+            post(
+                    400,
+                    request("t.traced/messages").header("Banyan-Header-" + KeyedPublication.KEY_HEADER_NAME, "forged"),
+                    "m");
 
             assertThat(reader.next("message").path("headers"))
                     .hasToString("{\"traceparent\":\"" + parent + "\",\"tracestate\":\"a=1,b=2\"}");
@@ -799,7 +802,7 @@ class HttpTopicsTest {
         Console failing = new Console(
                 full,
                 OutputStream.nullOutputStream(),
-                new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+                new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         new TestConsole()
                 .run(new SubscribeCommand(failing), "d.command", "--durable", "c", "--node", node.config.toString());
         assertThat(failing.outFailed()).isTrue();
@@ -865,7 +868,7 @@ class HttpTopicsTest {
         Console console = new Console(
                 slow,
                 OutputStream.nullOutputStream(),
-                new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+                new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         var exit = CompletableFuture.supplyAsync(
                 () -> new TestConsole()
                         .run(

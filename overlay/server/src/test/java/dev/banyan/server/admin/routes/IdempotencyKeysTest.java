@@ -14,7 +14,7 @@ class IdempotencyKeysTest {
     private final IdempotencyKeys<String> keys = new IdempotencyKeys<>(2, now::get);
 
     private CompletionStage<String> request(String key, CompletionStage<String> result) {
-        return keys.once(TopicAccess.ADMIN, key, "content", () -> result, first -> first + " again");
+        return keys.executeOnce(TopicAccess.ADMIN, key, "content", () -> result, first -> first + " again");
     }
 
     private CompletionStage<String> request(String key, String result) {

@@ -26,7 +26,7 @@ class KeyJournalTest {
     }
 
     private static Optional<KeyJournal.Entry> earlier(KeyJournal journal, String key) {
-        return journal.earlier(key).toCompletableFuture().join();
+        return journal.findFromEarlierRun(key).toCompletableFuture().join();
     }
 
     @Test

@@ -39,7 +39,7 @@ class QuestionRoutesTest {
 
     @Test
     void aResponderThatDisconnectsCanBeReplaced() throws Exception {
-        HttpResponse response = routes.questions("load", new QueryParameters(Map.of()))
+        HttpResponse response = routes.registerResponder("load", new QueryParameters(Map.of()))
                 .handler(system)
                 .apply(HttpRequest.GET("/"))
                 .toCompletableFuture()
@@ -52,7 +52,7 @@ class QuestionRoutesTest {
 
     @Test
     void aResponderWhoseResponseIsNeverSentCanBeReplaced() {
-        routes.questions("load", new QueryParameters(Map.of()));
+        routes.registerResponder("load", new QueryParameters(Map.of()));
 
         system.terminate();
 
@@ -62,8 +62,8 @@ class QuestionRoutesTest {
     @Test
     void aListOfAskersIsNeverIgnored() {
         Map.of("ops-*,ci", "needs certificates", "", "invalid permitted asker", ",", "invalid permitted asker")
-                .forEach((from, error) -> assertThatThrownBy(
-                                () -> routes.questions("load", new QueryParameters(Map.of("from", List.of(from)))))
+                .forEach((from, error) -> assertThatThrownBy(() ->
+                                routes.registerResponder("load", new QueryParameters(Map.of("from", List.of(from)))))
                         .hasMessageContaining(error));
     }
 

@@ -25,13 +25,13 @@ class ResumePointTest {
     }
 
     private void deliver(PublisherId publisher, long number, Instant published, Instant now) {
-        point.delivered(new Delivery.Message<>("", publisher, number, published, Headers.NONE), now);
+        point.onDelivered(new Delivery.Message<>("", publisher, number, published, Headers.NONE), now);
         assertThat(point.id()).hasSizeLessThanOrEqualTo(1024);
     }
 
     private void deliverOnly(PublisherId publisher, Instant now) {
         deliver(publisher, 1, now, now);
-        point.delivered(new Delivery.PublisherEnded<>(publisher, Delivery.PublisherEnded.Cause.CLOSED), now);
+        point.onDelivered(new Delivery.PublisherEnded<>(publisher, Delivery.PublisherEnded.Cause.CLOSED), now);
     }
 
     private ResumePoint parsed() {
@@ -66,8 +66,8 @@ class ResumePointTest {
     @Test
     void continuesAfterMessagesAndGapsAndKeepsThePositionOfALostPublisher() {
         deliver(publisher(1), 4, START, START);
-        point.delivered(new Delivery.PublisherEnded<>(publisher(1), Delivery.PublisherEnded.Cause.LOST), START);
-        point.delivered(new Delivery.Gap<>(publisher(2), 1, 9, Delivery.Gap.Reason.SLOW), START);
+        point.onDelivered(new Delivery.PublisherEnded<>(publisher(1), Delivery.PublisherEnded.Cause.LOST), START);
+        point.onDelivered(new Delivery.Gap<>(publisher(2), 1, 9, Delivery.Gap.Reason.SLOW), START);
 
         assertThat(parsed().options(RETENTION).processed()).isEqualTo(Map.of(publisher(1), 4L, publisher(2), 9L));
         assertThat(parsed().options(RETENTION).startTime()).hasValue(START);
@@ -83,7 +83,7 @@ class ResumePointTest {
 
     @Test
     void withTooManyPublishersItRepeatsThePeriodOfRetention() {
-        point.ready(START);
+        point.onReady(START);
         IntStream.rangeClosed(1, 1000)
                 .forEach(i -> deliverOnly(new PublisherId("node-" + i % 50, 5, i), START.plusSeconds(i)));
 
@@ -104,7 +104,7 @@ class ResumePointTest {
     @Test
     void aPositionFromAClockThatWasAheadIsAnInterruptionOnce() {
         Instant ahead = START.plusSeconds(3600);
-        point.ready(ahead);
+        point.onReady(ahead);
         point.tick(ahead.plusSeconds(5));
 
         assertThat(point.resume(RUN, START.plusSeconds(600), RETENTION, Instant.EPOCH))
@@ -116,7 +116,7 @@ class ResumePointTest {
     @Test
     void aConnectedSubscriberFollowsAClockThatIsSetBack() {
         Instant ahead = START.plusSeconds(3600);
-        point.ready(ahead);
+        point.onReady(ahead);
         point.tick(ahead.plusSeconds(5));
         point.tick(START.plusSeconds(600));
         point.tick(START.plusSeconds(605));
@@ -129,7 +129,7 @@ class ResumePointTest {
 
     @Test
     void anIdleSubscriberStaysCurrentButOneWithABacklogDoesNot() {
-        point.ready(START);
+        point.onReady(START);
         IntStream.rangeClosed(1, 600).forEach(i -> deliver(publisher(1), i, START, START.plusSeconds(i)));
         assertThat(parsed().resume(RUN, START.plusSeconds(601), RETENTION, Instant.EPOCH))
                 .isTrue();
@@ -150,7 +150,7 @@ class ResumePointTest {
     @Test
     void aStartThatMovedDuringAPendingReplayIsAnInterruption() {
         Instant now = START.plusSeconds(1000);
-        point.ready(now);
+        point.onReady(now);
         IntStream.rangeClosed(1, 100).forEach(i -> deliver(new PublisherId("node-" + i, 5, i), 1, START, now));
         point.tick(now.plusSeconds(5));
 

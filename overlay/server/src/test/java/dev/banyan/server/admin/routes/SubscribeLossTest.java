@@ -93,7 +93,7 @@ class SubscribeLossTest {
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console =
-                new Console(paused, err, new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+                new Console(paused, err, new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         TestConsole reader = new TestConsole();
         var exit = inBackground(() -> reader.run(new SubscribeCommand(console), "logs", "--node=" + node.config));
         await().until(() -> err.toString(StandardCharsets.UTF_8).contains("subscribed"));

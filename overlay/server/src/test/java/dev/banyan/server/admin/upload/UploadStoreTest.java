@@ -54,7 +54,7 @@ class UploadStoreTest {
 
     @BeforeEach
     void open() {
-        store = new UploadStore(state, new UploadLimits(LIMIT), DiskBudget.plain(), nanos::get);
+        store = new UploadStore(state, new UploadLimits(LIMIT), DiskBudget.withoutLimits(), nanos::get);
     }
 
     @AfterEach
@@ -98,9 +98,12 @@ class UploadStoreTest {
     }
 
     private byte[] complete(Upload upload, byte[] data) throws IOException {
-        int count = ChunkBatch.chunkCount(upload.description().index(), store.batchBytes());
-        while (!upload.missing().isEmpty()) {
-            send(upload, data, upload.missing().stream().limit(count).boxed().toList());
+        int count = ChunkBatch.chunksPerBatch(upload.description().index(), store.nextBatchBytes());
+        while (!upload.missingChunks().isEmpty()) {
+            send(
+                    upload,
+                    data,
+                    upload.missingChunks().stream().limit(count).boxed().toList());
         }
         Upload.Content content = upload.open();
         try {
@@ -112,7 +115,7 @@ class UploadStoreTest {
 
     private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
-        store.expire();
+        store.removeExpired();
     }
 
     private static void assertRefused(Reason reason, String text, ThrowingCallable action) {
@@ -159,13 +162,13 @@ class UploadStoreTest {
                 .array();
         Upload upload = begin(CI, "app", next, old);
 
-        assertThat(upload.missing().stream()).containsExactly(20);
+        assertThat(upload.missingChunks().stream()).containsExactly(20);
         assertThat(complete(upload, next)).isEqualTo(next);
     }
 
     @Test
     void repeatedChunksAreAllCopiedFromOneOccurrence() throws IOException {
-        assertThat(begin(CI, "app", new byte[9 * CHUNK], new byte[CHUNK]).missing().stream())
+        assertThat(begin(CI, "app", new byte[9 * CHUNK], new byte[CHUNK]).missingChunks().stream())
                 .isEmpty();
     }
 
@@ -178,7 +181,7 @@ class UploadStoreTest {
         Upload again = begin(CI, "app", data);
 
         assertThat(again.id()).isEqualTo(first.id());
-        assertThat(again.missing().stream()).containsExactly(1);
+        assertThat(again.missingChunks().stream()).containsExactly(1);
         assertRefused(Reason.INCOMPLETE, "lacks 1 of 3 chunks", again::open);
     }
 
@@ -191,9 +194,9 @@ class UploadStoreTest {
         changed[0]++;
         Upload.Owner colleague = new Upload.Owner("ci", "ci:other-repository");
 
-        assertThat(begin(CI, "app", changed).missing().stream()).containsExactly(0, 2);
-        assertThat(begin(CI, "other", data).missing().stream()).containsExactly(0, 1, 2);
-        assertThat(begin(colleague, "app", data).missing().stream()).containsExactly(0, 1, 2);
+        assertThat(begin(CI, "app", changed).missingChunks().stream()).containsExactly(0, 2);
+        assertThat(begin(CI, "other", data).missingChunks().stream()).containsExactly(0, 1, 2);
+        assertThat(begin(colleague, "app", data).missingChunks().stream()).containsExactly(0, 1, 2);
         assertRefused(Reason.UNKNOWN, "unknown", () -> store.get(colleague, first.id()));
     }
 
@@ -202,7 +205,7 @@ class UploadStoreTest {
         Upload upload = begin(CI, "app", random(1, CHUNK));
 
         assertRefused(Reason.INVALID, "chunk 0 of app", () -> send(upload, random(2, CHUNK), List.of(0)));
-        assertThat(upload.missing().stream()).containsExactly(0);
+        assertThat(upload.missingChunks().stream()).containsExactly(0);
     }
 
     @Test
@@ -215,7 +218,7 @@ class UploadStoreTest {
 
         Upload upload = store.begin(CI, description("app", index), List.of(() -> Optional.of(content(base))));
 
-        assertThat(upload.missing().stream()).containsExactly(0);
+        assertThat(upload.missingChunks().stream()).containsExactly(0);
     }
 
     @Test
@@ -226,17 +229,17 @@ class UploadStoreTest {
         send(upload, data, List.of(1));
         send(upload, data, List.of(0, 1, 2, 6, 4, 4));
 
-        assertThat(upload.missing().stream()).containsExactly(3, 5);
+        assertThat(upload.missingChunks().stream()).containsExactly(3, 5);
         assertThat(complete(upload, data)).isEqualTo(data);
     }
 
     @Test
     void onlyASoleUploadIsOfferedLargeBatches() throws IOException {
         begin(CI, "app", random(1, CHUNK));
-        assertThat(store.batchBytes()).isEqualTo(4 << 20);
+        assertThat(store.nextBatchBytes()).isEqualTo(4 << 20);
 
         begin(CI, "other", random(2, CHUNK));
-        assertThat(store.batchBytes()).isEqualTo(1 << 20);
+        assertThat(store.nextBatchBytes()).isEqualTo(1 << 20);
     }
 
     @Test
@@ -274,7 +277,8 @@ class UploadStoreTest {
 
         assertRefused(Reason.NO_SPACE, "second", () -> begin(CI, "second", new byte[2 << 20]));
         advance(UploadLimits.IDLE_TIMEOUT);
-        assertThat(begin(CI, "second", new byte[2 << 20]).missing().isEmpty()).isFalse();
+        assertThat(begin(CI, "second", new byte[2 << 20]).missingChunks().isEmpty())
+                .isFalse();
     }
 
     @Test
@@ -304,7 +308,7 @@ class UploadStoreTest {
             advance(step);
         }
 
-        assertThat(store.get(CI, upload.id()).missing().stream()).containsExactly(steps);
+        assertThat(store.get(CI, upload.id()).missingChunks().stream()).containsExactly(steps);
     }
 
     @Test

@@ -18,18 +18,18 @@ class CiJobTest {
 
     @Test
     void theJobOfEachProviderIsRecognised() {
-        assertThat(new CiJob(Map.of("GITHUB_RUN_ID", "7", "GITHUB_REPOSITORY", "acme/shop")).url())
+        assertThat(new CiJob(Map.of("GITHUB_RUN_ID", "7", "GITHUB_REPOSITORY", "acme/shop")).urlOrId())
                 .contains("https://github.com/acme/shop/actions/runs/7");
-        assertThat(new CiJob(Map.of("CI_JOB_URL", "https://gitlab.test/j/1")).url())
+        assertThat(new CiJob(Map.of("CI_JOB_URL", "https://gitlab.test/j/1")).urlOrId())
                 .contains("https://gitlab.test/j/1");
-        assertThat(new CiJob(Map.of("BUILD_URL", "https://jenkins.test/2/")).url())
+        assertThat(new CiJob(Map.of("BUILD_URL", "https://jenkins.test/2/")).urlOrId())
                 .contains("https://jenkins.test/2/");
-        assertThat(new CiJob(Map.of("BANYAN_JOB", "")).url()).isEmpty();
+        assertThat(new CiJob(Map.of("BANYAN_JOB", "")).urlOrId()).isEmpty();
     }
 
     @Test
     void aStatedJobWinsAndFitsIntoAHeader() {
-        assertThat(new CiJob(Map.of("BANYAN_JOB", "nächtlich\n2", "BUILD_URL", "other")).url())
+        assertThat(new CiJob(Map.of("BANYAN_JOB", "nächtlich\n2", "BUILD_URL", "other")).urlOrId())
                 .contains("n%C3%A4chtlich%0A2");
     }
 

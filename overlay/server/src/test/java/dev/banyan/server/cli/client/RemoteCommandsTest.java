@@ -167,7 +167,7 @@ class RemoteCommandsTest {
 
     private static String at(String... addresses) {
         AccessToken parsed = AccessToken.parse(token);
-        return new AccessToken(List.of(addresses), parsed.pin(), parsed.grant(), parsed.secret()).text();
+        return new AccessToken(List.of(addresses), parsed.pin(), parsed.grant(), parsed.secret()).encode();
     }
 
     @Test

@@ -31,39 +31,39 @@ class RetryPolicyTest {
 
     @Test
     void aNodeThatHasRespondedMayReboot() {
-        policy.responded();
+        policy.recordResponse();
         assertThat(secondsWhile(() -> policy.awaitRecovery("down"))).isEqualTo(300);
     }
 
     @Test
     void theTimeoutShortensTheWaitForAnOutage() {
-        policy.responded();
-        policy.limitTo(Duration.ofSeconds(10));
+        policy.recordResponse();
+        policy.setTimeLimit(Duration.ofSeconds(10));
         assertThat(secondsWhile(() -> policy.awaitRecovery("down"))).isEqualTo(10);
     }
 
     @Test
     void theTimeoutShortensTheWaitForASilentNode() {
-        policy.limitTo(Duration.ofMinutes(30));
+        policy.setTimeLimit(Duration.ofMinutes(30));
         assertThat(policy.readTimeout()).hasSeconds(60);
-        policy.limitTo(Duration.ofSeconds(20));
+        policy.setTimeLimit(Duration.ofSeconds(20));
         assertThat(policy.readTimeout()).hasSeconds(20);
-        policy.limitTo(Duration.ofSeconds(1));
+        policy.setTimeLimit(Duration.ofSeconds(1));
         assertThat(policy.readTimeout()).hasSeconds(15);
     }
 
     @Test
     void anUnknownRolloutIsAwaitedOnlyAfterAnOutage() {
-        policy.responded();
+        policy.recordResponse();
         assertThat(policy.awaitRejoin()).isFalse();
         policy.awaitRecovery("down");
-        policy.responded();
+        policy.recordResponse();
         assertThat(secondsWhile(policy::awaitRejoin)).isEqualTo(60);
     }
 
     @Test
     void theAwaitedRolloutIsNamedOnceAndTheTimeoutEndsTheWait() {
-        policy.limitTo(Duration.ofSeconds(6));
+        policy.setTimeLimit(Duration.ofSeconds(6));
         for (int i = 0; i < 3; i++) {
             policy.awaitTurn("shop is busy");
         }
@@ -75,7 +75,7 @@ class RetryPolicyTest {
 
     @Test
     void theUploadAndTheQueueShareTheTimeout() {
-        policy.limitTo(Duration.ofSeconds(10));
+        policy.setTimeLimit(Duration.ofSeconds(10));
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
         policy.startClock();
         nanos.addAndGet(Duration.ofSeconds(5).toNanos());

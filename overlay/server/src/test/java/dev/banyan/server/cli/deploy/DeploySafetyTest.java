@@ -179,7 +179,7 @@ class DeploySafetyTest {
 
     @Test
     void theProjectFileSuppliesWhatIsNotTyped() throws IOException {
-        String project = Files.writeString(cluster.build("filed", "1").resolveSibling(ProjectFile.NAME), """
+        String project = Files.writeString(cluster.build("filed", "1").resolveSibling(ProjectFile.FILE_NAME), """
     name = filed, path = filed, min-healthy = 0s, shared = [logs]
     environments { test { where = "stage=test", shared = [cache] }, live { where = "stage=live", batch = 50% } }
     """)

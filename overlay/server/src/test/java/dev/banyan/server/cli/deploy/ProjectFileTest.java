@@ -17,7 +17,7 @@ class ProjectFileTest {
 
     @Test
     void parentDirectoriesAreSearchedOnlyWithinARepository() throws IOException {
-        Path file = Files.createFile(root.resolve(ProjectFile.NAME));
+        Path file = Files.createFile(root.resolve(ProjectFile.FILE_NAME));
         Path below = Files.createDirectories(root.resolve("src/web"));
         Files.createFile(root.resolve("src/.git"));
         assertThat(ProjectFile.search(below)).isEmpty();
@@ -29,7 +29,7 @@ class ProjectFileTest {
     @Test
     void aByteOrderMarkAndWindowsLineEndingsAreAccepted() throws IOException {
         Path file = Files.writeString(
-                root.resolve(ProjectFile.NAME), "\uFEFFname = shop\r\npath = dist\r\nby-site = on\r\n");
+                root.resolve(ProjectFile.FILE_NAME), "\uFEFFname = shop\r\npath = dist\r\nby-site = on\r\n");
 
         assertThat(ProjectFile.read(file).path()).contains(root.resolve("dist"));
     }
@@ -37,25 +37,27 @@ class ProjectFileTest {
     @ParameterizedTest
     @CsvSource({"UTF-8", "UTF-16LE"})
     void aBareCarriageReturnEndsAComment(String charset) throws IOException {
-        Path file = Files.write(root.resolve(ProjectFile.NAME), "name = shop\r# a\rpath = dist\r".getBytes(charset));
+        Path file =
+                Files.write(root.resolve(ProjectFile.FILE_NAME), "name = shop\r# a\rpath = dist\r".getBytes(charset));
 
         assertThat(ProjectFile.read(file).path()).contains(root.resolve("dist"));
     }
 
     @Test
     void aFileThatWouldBeSkippedByMistakeIsRefused() throws IOException {
-        Path file = Files.writeString(root.resolve(ProjectFile.NAME + ".txt"), "name = “shop”");
+        Path file = Files.writeString(root.resolve(ProjectFile.FILE_NAME + ".txt"), "name = “shop”");
 
-        assertThatThrownBy(() -> ProjectFile.search(root)).hasMessageContaining("rename it to " + ProjectFile.NAME);
+        assertThatThrownBy(() -> ProjectFile.search(root))
+                .hasMessageContaining("rename it to " + ProjectFile.FILE_NAME);
         assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContaining("typographic quotes");
     }
 
     @Test
     void anEightBitEncodingIsRefused() throws IOException {
-        Path file =
-                Files.write(root.resolve(ProjectFile.NAME), "name = shop\r\npath = Bäume\r\n".getBytes("windows-1252"));
+        Path file = Files.write(
+                root.resolve(ProjectFile.FILE_NAME), "name = shop\r\npath = Bäume\r\n".getBytes("windows-1252"));
 
-        assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.NAME, "as UTF-8");
+        assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.FILE_NAME, "as UTF-8");
     }
 
     @ParameterizedTest
@@ -70,8 +72,9 @@ class ProjectFileTest {
         "environments = [live], environments"
     })
     void aMistakeIsReportedWithItsLine(String line, String message) throws IOException {
-        Path file = Files.writeString(root.resolve(ProjectFile.NAME), "name = shop\n" + line);
+        Path file = Files.writeString(root.resolve(ProjectFile.FILE_NAME), "name = shop\n" + line);
 
-        assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.NAME + ": 2", message);
+        assertThatThrownBy(() -> ProjectFile.read(file))
+                .hasMessageContainingAll(ProjectFile.FILE_NAME + ": 2", message);
     }
 }

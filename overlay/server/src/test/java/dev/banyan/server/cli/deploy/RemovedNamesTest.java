@@ -27,7 +27,7 @@ class RemovedNamesTest {
 
     @Test
     void moreNamesThanANodeHasRecordsAreDeployedAndNoneReturns() throws IOException {
-        deployAndRemove(RecordTable.QUOTA + 6);
+        deployAndRemove(RecordTable.NODE_QUOTA + 6);
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.ExitCode;
@@ -301,7 +301,7 @@ class GetCommandTest {
         Path netrc = Files.writeString(directory.resolve(".netrc"), "machine localhost login me password \"a b\"");
         String guarded = server.uri("/guarded").toString().replace("127.0.0.1", "localhost");
         server.answer("/guarded", exchange -> {
-            if (Origin.basicAuthorization("me:a b")
+            if (OriginClient.basicAuthorization("me:a b")
                     .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 server.send(exchange, CONTENT, "\"1\"");
             } else {

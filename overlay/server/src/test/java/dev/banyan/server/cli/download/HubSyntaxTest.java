@@ -49,7 +49,9 @@ class HubSyntaxTest {
         "a[$, a[$, true"
     })
     void matchesLikeFnmatch(String pattern, String path, boolean matches) {
-        assertThat(FilePatterns.select(List.of(pattern), List.of()).test(path)).isEqualTo(matches);
-        assertThat(FilePatterns.select(List.of(), List.of(pattern)).test(path)).isEqualTo(!matches);
+        assertThat(FilePatterns.pathFilter(List.of(pattern), List.of()).test(path))
+                .isEqualTo(matches);
+        assertThat(FilePatterns.pathFilter(List.of(), List.of(pattern)).test(path))
+                .isEqualTo(!matches);
     }
 }

@@ -126,7 +126,7 @@ class LargeGetTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRepeatedCommandContinuesWithAnotherToken(boolean hasDigest) {
-        String option = hasDigest ? "--digest=" + Sha256.of(CONTENT) : "--no-progress";
+        String option = hasDigest ? "--digest=" + Sha256.prefixedHex(CONTENT) : "--no-progress";
         interrupt("/resumed-" + hasDigest, option);
 
         assertCompletes("/resumed-" + hasDigest, CONTENT, option);
@@ -145,7 +145,7 @@ class LargeGetTest {
 
     @Test
     void theDigestFindsADamagedPartialFile() throws IOException {
-        String digest = "--digest=" + Sha256.of(CONTENT);
+        String digest = "--digest=" + Sha256.prefixedHex(CONTENT);
         interrupt("/damaged", digest);
         Files.writeString(new PartialFile(file(), "").path(), "damage", StandardOpenOption.WRITE);
 

@@ -29,7 +29,7 @@ class PartialFileTest {
         try (ContentTarget target = ContentTarget.file(file, Optional.of("sha256:" + Sha256.hex(expected)), false)) {
             Optional<String> version = target.resume(url, note -> {});
             target.write(new byte[] {'!'}, 1);
-            target.finish();
+            target.commit();
             assertThat(file).hasContent(expected);
             return version;
         }

@@ -33,11 +33,11 @@ class ForeignIdentityTest {
             former.stop("issuer");
 
             Config edge = former.settings("edge").config();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, ownToken)))
+            assertThat(Enrolment.foreignTokenWarning(edge, Map.of(JoinToken.ENVIRONMENT_VARIABLE, ownToken)))
                     .isEmpty();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, "damaged")))
+            assertThat(Enrolment.foreignTokenWarning(edge, Map.of(JoinToken.ENVIRONMENT_VARIABLE, "damaged")))
                     .isEmpty();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, current.token()))
+            assertThat(Enrolment.foreignTokenWarning(edge, Map.of(JoinToken.ENVIRONMENT_VARIABLE, current.token()))
                             .orElseThrow())
                     .contains("another issuer", former.identity("edge").path().toString(), "banyan node reset")
                     .doesNotContain("banyan1.");

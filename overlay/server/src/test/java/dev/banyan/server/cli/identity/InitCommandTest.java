@@ -27,20 +27,21 @@ class InitCommandTest {
     @CsvSource({"192.0.2.7, 7370", "192.0.2.7:7380, 0", "127.0.0.1, 0"})
     void onlyTheMainNodeOfAMachineGetsTheStandardAdminPort(String address, int port) {
         init("--address=" + address);
-        assertThat(NodeConfig.raw(directory.resolve("node.conf")).getInt("banyan.admin.port"))
+        assertThat(NodeConfig.readWithoutJoinState(directory.resolve("node.conf"))
+                        .getInt("banyan.admin.port"))
                 .isEqualTo(port);
     }
 
     @Test
     void aSecondLoopbackAddressIsUsedOrRefusedButNeverReplacedByAllInterfaces() {
-        if (LocalMachine.lacksLoopbackAddress("127.0.0.2")) {
+        if (LocalMachine.isUnavailableLoopback("127.0.0.2")) {
             assertThat(TokenCluster.run("init", "--directory=" + directory, "--address=127.0.0.2")
                             .err())
                     .contains("does not have the loopback address 127.0.0.2");
             assertThat(directory.resolve("node.conf")).doesNotExist();
         } else {
             init("--address=127.0.0.2");
-            Config config = NodeConfig.raw(directory.resolve("node.conf"));
+            Config config = NodeConfig.readWithoutJoinState(directory.resolve("node.conf"));
             assertThat(config.getString("banyan.link.host")).isEqualTo("127.0.0.2");
             assertThat(config.getInt("banyan.admin.port")).isZero();
         }

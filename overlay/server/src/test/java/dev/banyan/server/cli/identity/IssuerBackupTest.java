@@ -181,7 +181,7 @@ class IssuerBackupTest {
 
         restore("new").succeeds();
 
-        assertThat(cluster.identity("new").exists()).isTrue();
+        assertThat(cluster.identity("new").hasCertificate()).isTrue();
         assertThat(staging).doesNotExist();
     }
 
@@ -192,7 +192,7 @@ class IssuerBackupTest {
 
         restore("new").succeeds();
 
-        assertThat(cluster.identity("new").exists()).isTrue();
+        assertThat(cluster.identity("new").hasCertificate()).isTrue();
     }
 
     @Test
@@ -289,10 +289,11 @@ class IssuerBackupTest {
                         moved,
                         Instant.now(),
                         List.of()),
-                issuer.at(moved),
+                issuer.locationAt(moved),
                 Declaration.of("", Section.at(cluster.settings("issuer").config(), "banyan")));
 
-        assertThat(Enrolment.complete(NodeConfig.raw(cluster.config("issuer"))).getStringList("banyan.edge-seeds"))
+        assertThat(Enrolment.complete(NodeConfig.readWithoutJoinState(cluster.config("issuer")))
+                        .getStringList("banyan.edge-seeds"))
                 .containsAll(moved);
     }
 }

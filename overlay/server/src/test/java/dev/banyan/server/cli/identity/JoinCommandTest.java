@@ -172,7 +172,8 @@ class JoinCommandTest {
                         lifetime)
                 .succeeds();
 
-        assertThat(NodeConfig.raw(home.resolve("node.conf")).getDuration("banyan.issuer.certificate-lifetime"))
+        assertThat(NodeConfig.readWithoutJoinState(home.resolve("node.conf"))
+                        .getDuration("banyan.issuer.certificate-lifetime"))
                 .isEqualTo(ConfigFactory.parseString("value = " + lifetime).getDuration("value"));
     }
 
@@ -198,7 +199,7 @@ class JoinCommandTest {
         TokenCluster.run("jion", deleted).fails("jion");
         TokenCluster.run("join", "--token=" + deleted).fails("--token");
 
-        assertThat(cluster.identity("late").exists()).isFalse();
+        assertThat(cluster.identity("late").hasCertificate()).isFalse();
     }
 
     @ParameterizedTest
@@ -282,7 +283,7 @@ class JoinCommandTest {
     @Test
     void guessingTheSecretOfATokenIsRateLimitedAndDelaysNoOtherToken() throws IOException {
         JoinToken real = JoinToken.parse(cluster.token());
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         byte[] guess = EnrolRequest.join(
                         new JoinToken(real.id(), "00".repeat(16), real.issuer()),
                         "guesser",
@@ -313,7 +314,7 @@ class JoinCommandTest {
                 .orElseThrow()) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), controlPort);
             socket.setSoTimeout(name.equals("peer") ? 1000 : (int) SOON.toMillis());
-            return tls.distrust(socket);
+            return tls.probeTrustFailure(socket);
         }
     }
 
@@ -348,7 +349,7 @@ class JoinCommandTest {
                                         new Declaration("", List.of()),
                                         SOON,
                                         note -> {});
-                        return cluster.identity("fleet-" + i).exists();
+                        return cluster.identity("fleet-" + i).hasCertificate();
                     })
                     .toList();
             for (Future<Boolean> join : machines.invokeAll(joins)) {

@@ -161,7 +161,7 @@ class JoinProxyTest {
 
             Enrolment.prepare(settings.config(), Map.of());
 
-            assertThat(cluster.identity("embedded").exists()).isTrue();
+            assertThat(cluster.identity("embedded").hasCertificate()).isTrue();
             assertThat(proxy.requests()).hasSize(1);
         }
     }
@@ -209,7 +209,7 @@ class JoinProxyTest {
                     "banyan { link { port = " + inner + ", advertised-port = 443 }, control.port = " + FreePorts.next()
                             + " }");
             hub.init();
-            assertThat(hub.identity("issuer").enrolment().getStringList("edge-seeds"))
+            assertThat(hub.identity("issuer").enrolmentSettings().getStringList("edge-seeds"))
                     .containsExactly("127.0.0.1:443");
 
             hub.joinIn("shop", hub.token(), "--name", "shop", "--address", "127.0.0.1", "--proxy", proxy.address())

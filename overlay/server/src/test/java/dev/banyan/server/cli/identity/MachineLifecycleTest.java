@@ -313,7 +313,7 @@ class MachineLifecycleTest {
 
     private void renew(OverlayNode node) throws IOException {
         renew(node.name());
-        node.certificates().orElseThrow().reload();
+        node.certificateWatch().orElseThrow().reload();
     }
 
     /** Retries, because a renewal within the same second does not extend the certificate. */

@@ -92,7 +92,7 @@ class RenewalTest {
             web.join("other").toCompletableFuture().join();
             cluster.stop("issuer");
             expire(cluster, "web", -30);
-            web.certificates().orElseThrow().reload();
+            web.certificateWatch().orElseThrow().reload();
             String first = web.certificateStatus().orElseThrow().serial();
 
             await().until(() -> web.certificateStatus().orElseThrow().renewal().problem() != null);

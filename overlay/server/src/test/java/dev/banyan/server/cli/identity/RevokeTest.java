@@ -337,7 +337,7 @@ class RevokeTest {
                     InetAddress.getLoopbackAddress(),
                     DataAddress.parse(old.controlAddress()).getPort());
             socket.setSoTimeout((int) SOON.toMillis());
-            assertThat(tls.distrust(socket)).isPresent();
+            assertThat(tls.probeTrustFailure(socket)).isPresent();
         }
         assertThat(cluster.at("issuer", "ca", "adopt", "--directory", ca)
                         .succeeds()
@@ -388,7 +388,7 @@ class RevokeTest {
                         "--into",
                         cluster.identity("web").path().toString())
                 .succeeds();
-        web.certificates().orElseThrow().reload();
+        web.certificateWatch().orElseThrow().reload();
 
         await().until(() -> group.journal().toString().contains("is no longer in banyan.security.trusted"));
         assertThat(tree(group).parent()).isEmpty();

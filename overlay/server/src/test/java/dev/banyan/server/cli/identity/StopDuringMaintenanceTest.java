@@ -27,7 +27,7 @@ class StopDuringMaintenanceTest {
         };
         try (TokenCluster cluster = new TokenCluster(root).init()) {
             cluster.join(cluster.token(), "web").succeeds();
-            cluster.embed("web").trust().serve(null, null, List::of, slowMaintenance);
+            cluster.embed("web").trust().becomeIssuer(null, null, List::of, slowMaintenance);
             await().untilTrue(running);
 
             cluster.stop("web");

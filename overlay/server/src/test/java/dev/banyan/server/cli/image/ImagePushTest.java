@@ -126,7 +126,9 @@ class ImagePushTest {
     /** The digest of a manifest, or the status of the error. */
     private static String resolve(int port, String repository, String reference) throws Exception {
         HttpResponse<byte[]> response = get(port, repository + "/manifests/" + reference);
-        return response.statusCode() == 200 ? Sha256.of(response.body()) : String.valueOf(response.statusCode());
+        return response.statusCode() == 200
+                ? Sha256.prefixedHex(response.body())
+                : String.valueOf(response.statusCode());
     }
 
     private static List<Path> stored(String repository) throws IOException {
@@ -153,10 +155,12 @@ class ImagePushTest {
         assertThat(resolve(DB, "shop", first)).isEqualTo(first);
         assertThat(baseLayer("shop")).isNotEqualTo(firstBase);
         assertThat(Files.isSameFile(firstBase, baseLayer("shop"))).isTrue();
-        assertThat(get(WEB, "shop/blobs/" + Sha256.of(BASE), "bytes=1-3").body())
+        assertThat(get(WEB, "shop/blobs/" + Sha256.prefixedHex(BASE), "bytes=1-3")
+                        .body())
                 .asString()
                 .isEqualTo("ase");
-        assertThat(get(WEB, "unpushed/blobs/" + Sha256.of(BASE)).statusCode()).isEqualTo(404);
+        assertThat(get(WEB, "unpushed/blobs/" + Sha256.prefixedHex(BASE)).statusCode())
+                .isEqualTo(404);
         assertThat(nodes.at("web", "image", "list", "shop").succeeds().out()).contains("(was latest)");
         assertThat(nodes.at("web", "image", "status", "shop").succeeds().out()).contains("2 ready: db, web");
 
@@ -237,7 +241,7 @@ class ImagePushTest {
         assertThat(resolve(WEB, "safe", "latest")).isEqualTo(digest);
 
         Files.write(baseLayer("safe"), new byte[BASE.length]);
-        String path = "safe/blobs/" + Sha256.of(BASE);
+        String path = "safe/blobs/" + Sha256.prefixedHex(BASE);
         assertThatThrownBy(() -> get(WEB, path)).isInstanceOf(IOException.class);
         await().ignoreExceptions().until(() -> Arrays.equals(get(WEB, path).body(), BASE));
     }
@@ -395,8 +399,10 @@ class ImagePushTest {
 
         nodes.at("issuer", "image", "remove", "cart", "--all-tags").succeeds();
         await().until(() -> stored("cart").isEmpty());
-        assertThat(get(WEB, "orders/blobs/" + Sha256.of(layer)).body()).isEqualTo(layer);
-        assertThat(get(WEB, "cart/blobs/" + Sha256.of(layer)).body()).asString().contains("NAME_UNKNOWN");
+        assertThat(get(WEB, "orders/blobs/" + Sha256.prefixedHex(layer)).body()).isEqualTo(layer);
+        assertThat(get(WEB, "cart/blobs/" + Sha256.prefixedHex(layer)).body())
+                .asString()
+                .contains("NAME_UNKNOWN");
     }
 
     @Test
@@ -405,8 +411,8 @@ class ImagePushTest {
         pushLayers("healed:1", layer).succeeds();
         Files.delete(stored("healed").get(0).resolve("blobs/sha256/" + Sha256.hex(layer)));
 
-        HttpResponse<byte[]> response =
-                await().until(() -> get(WEB, "healed/blobs/" + Sha256.of(layer)), one -> one.statusCode() != 503);
+        HttpResponse<byte[]> response = await().until(
+                        () -> get(WEB, "healed/blobs/" + Sha256.prefixedHex(layer)), one -> one.statusCode() != 503);
 
         assertThat(response.body()).isEqualTo(layer);
     }

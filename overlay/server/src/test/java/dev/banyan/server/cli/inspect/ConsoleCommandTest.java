@@ -30,17 +30,17 @@ class ConsoleCommandTest extends AdminCommandTest {
 
     @Test
     void opensABrowserOnlyWhereThereIsADesktop() {
-        assertThat(Browser.opener(OperatingSystem.LINUX, Map.of("DISPLAY", ":0")))
+        assertThat(Browser.openCommand(OperatingSystem.LINUX, Map.of("DISPLAY", ":0")))
                 .containsExactly("xdg-open");
-        assertThat(Browser.opener(OperatingSystem.LINUX, Map.of("WAYLAND_DISPLAY", "wayland-0")))
+        assertThat(Browser.openCommand(OperatingSystem.LINUX, Map.of("WAYLAND_DISPLAY", "wayland-0")))
                 .containsExactly("xdg-open");
-        assertThat(Browser.opener(OperatingSystem.LINUX, Map.of())).isEmpty();
-        assertThat(Browser.opener(
+        assertThat(Browser.openCommand(OperatingSystem.LINUX, Map.of())).isEmpty();
+        assertThat(Browser.openCommand(
                         OperatingSystem.LINUX,
                         Map.of("DISPLAY", "localhost:10.0", "SSH_CONNECTION", "10.0.0.9 1 10.0.0.7 22")))
                 .isEmpty();
-        assertThat(Browser.opener(OperatingSystem.MACOS, Map.of())).containsExactly("open");
-        assertThat(Browser.opener(OperatingSystem.WINDOWS, Map.of())).containsExactly("explorer.exe");
+        assertThat(Browser.openCommand(OperatingSystem.MACOS, Map.of())).containsExactly("open");
+        assertThat(Browser.openCommand(OperatingSystem.WINDOWS, Map.of())).containsExactly("explorer.exe");
     }
 
     @Test

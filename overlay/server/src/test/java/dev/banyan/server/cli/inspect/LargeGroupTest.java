@@ -7,7 +7,7 @@ import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.AdminCommandTest;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.TestConsole;
@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class LargeGroupTest extends AdminCommandTest {
     private static final int MEMBERS = 1000;
 
-    private final TestConsole terminal = new TestConsole(new Features(true, true, 100, false, StandardCharsets.UTF_8));
+    private final TestConsole terminal =
+            new TestConsole(new TerminalFeatures(true, true, 100, false, StandardCharsets.UTF_8));
 
     private static String name(int index) {
         return "n" + String.valueOf(10_000 + index).substring(2);

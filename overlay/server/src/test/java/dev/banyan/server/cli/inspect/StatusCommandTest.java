@@ -11,7 +11,7 @@ import dev.banyan.overlay.group.status.NodeStatus.Membership;
 import dev.banyan.overlay.group.status.NodeStatus.Place;
 import dev.banyan.overlay.group.status.NodeStatus.Traffic;
 import dev.banyan.server.cli.AdminCommandTest;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import java.nio.charset.StandardCharsets;
@@ -138,7 +138,8 @@ class StatusCommandTest extends AdminCommandTest {
         answer(MEMBER, CHILD, TRAFFIC);
 
         for (int columns : new int[] {60, 80}) {
-            TestConsole terminal = new TestConsole(new Features(true, true, columns, false, StandardCharsets.UTF_8));
+            TestConsole terminal =
+                    new TestConsole(new TerminalFeatures(true, true, columns, false, StandardCharsets.UTF_8));
             assertThat(terminal.run("status", "--node", admin.config())).isEqualTo(ExitCode.OK);
             assertThat(terminal.out().lines()).allMatch(line -> line.length() <= columns);
             assertThat(terminal.out()).contains("20.0", "UNREACHABLE", "late");

@@ -7,7 +7,7 @@ import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.TreeReport.Link;
 import dev.banyan.server.admin.json.TreeReport.Node;
 import dev.banyan.server.cli.AdminCommandTest;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ class TreeCommandTest extends AdminCommandTest {
 
     @Test
     void usesAsciiWhereNothingElseCanBeShown() {
-        TestConsole ascii = new TestConsole(new Features(false, false, 80, false, StandardCharsets.US_ASCII));
+        TestConsole ascii = new TestConsole(new TerminalFeatures(false, false, 80, false, StandardCharsets.US_ASCII));
         answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, THIRD, FOURTH), List.of(), List.of()));
 
         assertThat(ascii.run("tree", "--node", admin.config())).isEqualTo(ExitCode.OK);
@@ -49,7 +49,7 @@ class TreeCommandTest extends AdminCommandTest {
     void aNarrowTerminalLeavesOutFiguresAndShortensNames() {
         Node deep = node("a-node-with-quite-a-long-name-of-rack-17", "node-2", 2, false, up("node-2"));
         answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, deep), List.of(), List.of()));
-        TestConsole narrow = new TestConsole(new Features(true, true, 40, false, StandardCharsets.UTF_8));
+        TestConsole narrow = new TestConsole(new TerminalFeatures(true, true, 40, false, StandardCharsets.UTF_8));
 
         assertThat(narrow.run("tree", "--node", admin.config())).isEqualTo(ExitCode.OK);
         assertThat(narrow.out().lines())

@@ -110,7 +110,7 @@ class PodPreparationTest {
 
         assertThat(issuer().hasToken(token("m1"))).isTrue();
         assertThat(issuer().hasToken(former)).isFalse();
-        assertThat(pod("m1").identity().exists()).isTrue();
+        assertThat(pod("m1").identity().hasCertificate()).isTrue();
     }
 
     @Test
@@ -131,7 +131,7 @@ class PodPreparationTest {
         prepare(ISSUER);
 
         assertThat(issuer().hasToken(token("m1"))).isTrue();
-        assertThat(pod("m1").identity().exists()).isFalse();
+        assertThat(pod("m1").identity().hasCertificate()).isFalse();
     }
 
     @Test
@@ -144,7 +144,7 @@ class PodPreparationTest {
         prepare(ISSUER);
 
         assertThat(prepare("m1")).get().asString().contains("edge.hostPath");
-        assertThat(pod("m1").identity().exists()).isTrue();
+        assertThat(pod("m1").identity().hasCertificate()).isTrue();
     }
 
     @Test
@@ -153,7 +153,7 @@ class PodPreparationTest {
         enrol("m1", new IssuerLocation(token("m1").issuer().addresses(), "ab".repeat(32)));
 
         assertThat(prepare("m1")).isEmpty();
-        assertThat(pod("m1").identity().exists()).isTrue();
+        assertThat(pod("m1").identity().hasCertificate()).isTrue();
     }
 
     @Test
@@ -161,7 +161,7 @@ class PodPreparationTest {
         prepare(ISSUER);
         objects.clear();
         try (ServerSocket running = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
-            enrol("b-core-1", issuer().at(List.of("127.0.0.1:" + running.getLocalPort())));
+            enrol("b-core-1", issuer().locationAt(List.of("127.0.0.1:" + running.getLocalPort())));
 
             assertThat(prepare("b-core-1")).isEmpty();
         }
@@ -195,7 +195,7 @@ class PodPreparationTest {
                 .put("token", Base64.getEncoder().encodeToString(token.text().getBytes(StandardCharsets.UTF_8)));
         objects.put("/api/v1/namespaces/ns/secrets/stored", secret);
 
-        assertThat(JoinSecret.read(api, "ns", "stored").ca()).contains("abcd");
+        assertThat(JoinSecret.read(api, "ns", "stored").caKeyId()).contains("abcd");
         assertThat(JoinSecret.read(api, "ns", "stored").token()).contains(token);
 
         data.put("format", "Mg==");
@@ -241,18 +241,24 @@ class PodPreparationTest {
     }
 
     private Path tokenFile(String name) throws IOException {
-        return Path.of(NodeConfig.raw(pod(name).output().resolve("pod.conf")).getString("banyan.join.token-file"));
+        return Path.of(NodeConfig.readWithoutJoinState(pod(name).output().resolve("pod.conf"))
+                .getString("banyan.join.token-file"));
     }
 
     private void enrol(String name, IssuerLocation location) throws IOException {
         IdentityDirectory identity = pod(name).identity();
-        Declaration declaration =
-                Declaration.of("", Section.at(NodeConfig.raw(pod(name).config()), "banyan"));
+        Declaration declaration = Declaration.of(
+                "", Section.at(NodeConfig.readWithoutJoinState(pod(name).config()), "banyan"));
         Instant now = Instant.now();
         identity.store(
                 name,
                 new EnrolResponse.Granted(
-                        issuer().issueOwn(name, identity.keys().getPublic(), declaration, Duration.ofDays(1), now),
+                        issuer().issueToSelf(
+                                        name,
+                                        identity.loadOrCreateKeys().getPublic(),
+                                        declaration,
+                                        Duration.ofDays(1),
+                                        now),
                         List.of(issuer().ca().read().certificate()),
                         "shop",
                         List.of(),

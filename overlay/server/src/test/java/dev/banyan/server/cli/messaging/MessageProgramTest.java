@@ -26,6 +26,6 @@ class MessageProgramTest {
 
     @Test
     void cmdAcceptsOrdinaryTopics() {
-        assertThat(CommandShell.CMD.mayInterpret("orders.eu-west/new items")).isFalse();
+        assertThat(CommandShell.CMD.risksInjection("orders.eu-west/new items")).isFalse();
     }
 }

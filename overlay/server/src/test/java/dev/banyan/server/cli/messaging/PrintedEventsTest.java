@@ -14,8 +14,8 @@ class PrintedEventsTest {
         PrintedEvents events = new PrintedEvents(() -> inPipe);
         List<String> acknowledged = new ArrayList<>();
         for (String line : List.of("a", "b", "c")) {
-            events.printed(line);
-            events.add(line);
+            events.recordLine(line);
+            events.recordEvent(line);
         }
 
         for (long unread : new long[] {6, 4, 3, 0}) {

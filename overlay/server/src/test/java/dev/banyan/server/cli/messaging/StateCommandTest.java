@@ -128,7 +128,8 @@ class StateCommandTest {
             }
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console = new Console(gone, err, new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+        Console console =
+                new Console(gone, err, new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         int exitCode = new CommandLine(new StateCommand(console))
                 .execute("watch", "unread", "--node", config("a").toString());
         assertThat(exitCode).isEqualTo(ExitCode.OK);

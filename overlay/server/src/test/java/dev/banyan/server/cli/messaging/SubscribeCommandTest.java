@@ -3,7 +3,7 @@ package dev.banyan.server.cli.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.cli.AdminCommandTest;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ class SubscribeCommandTest extends AdminCommandTest {
     void jsonSurvivesAnOutputEncodingOtherThanUtf8() {
         admin.answers(
                 "GET /v1/topics/news/messages?from=latest", 200, "{\"type\":\"message\",\"value\":\"B\u00e4ume\"}\n");
-        TestConsole ascii = new TestConsole(new Features(false, false, 80, false, StandardCharsets.US_ASCII));
+        TestConsole ascii = new TestConsole(new TerminalFeatures(false, false, 80, false, StandardCharsets.US_ASCII));
 
         ascii.run("subscribe", "news", "--json", "--node", admin.config());
 

@@ -84,7 +84,7 @@ class NodeCommandTest {
     @Test
     void theDefaultConfigurationIsThatOfTheInstallation() {
         assertThat(run("--check")).isZero();
-        assertThat(runner.calls).containsExactly("load " + NodeOptions.installed() + " []", "check");
+        assertThat(runner.calls).containsExactly("load " + NodeOptions.installedFile() + " []", "check");
     }
 
     @Test
@@ -258,7 +258,7 @@ class NodeCommandTest {
         }
 
         @Override
-        public Optional<String> obstacle() {
+        public Optional<String> healthProblem() {
             return Optional.empty();
         }
 

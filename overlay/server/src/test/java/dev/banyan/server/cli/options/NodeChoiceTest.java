@@ -39,7 +39,7 @@ class NodeChoiceTest {
                 home.resolve("node.conf"), "banyan.state-directory = \"" + home.resolve("state") + "\"");
         Files.createDirectory(home.resolve("state"));
         choice = new NodeChoice(config, environment);
-        login = StoredLogin.in(environment).file();
+        login = StoredLogin.locate(environment).file();
         Files.createDirectories(login.getParent());
     }
 
@@ -51,11 +51,11 @@ class NodeChoiceTest {
         environment.put(
                 AccessToken.VARIABLE,
                 new AccessToken(List.of("127.0.0.1:7443"), new ServerPin(List.of(), "n1"), "ci", Optional.empty())
-                        .text());
+                        .encode());
     }
 
     private String chosen() {
-        return choice.remote(console.console())
+        return choice.chooseRemote(console.console())
                 .map(node -> node.token().grant())
                 .orElse("local");
     }
@@ -98,10 +98,10 @@ class NodeChoiceTest {
     @Test
     void aLocalCommandTellsARemoteUserThatItNeedsANode() throws IOException {
         setVariable();
-        assertThatThrownBy(() -> choice.requireNoRemoteUser("banyan status"))
+        assertThatThrownBy(() -> choice.refuseTokenOnlyUser("banyan status"))
                 .hasMessageContaining("'banyan status' does not work with an access token");
         setUpNode();
-        choice.requireNoRemoteUser("banyan status");
+        choice.refuseTokenOnlyUser("banyan status");
     }
 
     @Test

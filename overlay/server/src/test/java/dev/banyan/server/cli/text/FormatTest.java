@@ -44,6 +44,6 @@ class FormatTest {
     @ParameterizedTest
     @CsvSource({"0,1000,0 %", "999,1000,99 %", "1000,1000,100 %", "0,0,100 %"})
     void onlyTheWholeIsAHundredPercent(long part, long whole, String text) {
-        assertThat(Format.share(part, whole)).isEqualTo(text);
+        assertThat(Format.progress(part, whole)).isEqualTo(text);
     }
 }

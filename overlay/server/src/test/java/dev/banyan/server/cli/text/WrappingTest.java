@@ -36,10 +36,10 @@ class WrappingTest {
 
     @Test
     void aNameKeepsItsBeginningAndMoreOfItsEnd() {
-        assertThat(Wrapping.name("backup-2024-05-01.tar", 14))
+        assertThat(Wrapping.shorten("backup-2024-05-01.tar", 14))
                 .isEqualTo("backu~5-01.tar")
                 .hasSize(14);
-        assertThat(Wrapping.name("app.tar", 7)).isEqualTo("app.tar");
-        assertThat(Wrapping.name("backup-2024-05-01.tar", 1)).hasSize(Wrapping.NAME_MIN);
+        assertThat(Wrapping.shorten("app.tar", 7)).isEqualTo("app.tar");
+        assertThat(Wrapping.shorten("backup-2024-05-01.tar", 1)).hasSize(Wrapping.NAME_LENGTH_MIN);
     }
 }

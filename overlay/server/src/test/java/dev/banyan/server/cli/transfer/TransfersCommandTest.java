@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Savings;
 import dev.banyan.server.cli.AdminCommandTest;
-import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.Console.TerminalFeatures;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.TestConsole;
@@ -87,7 +87,8 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     private List<String> watched(int columns) {
-        TestConsole terminal = new TestConsole(new Features(true, true, columns, false, StandardCharsets.UTF_8));
+        TestConsole terminal =
+                new TestConsole(new TerminalFeatures(true, true, columns, false, StandardCharsets.UTF_8));
         assertThat(terminal.run("transfer", "list", "--node", admin.config())).isEqualTo(ExitCode.OK);
         return terminal.out().lines().toList();
     }

@@ -53,7 +53,7 @@ class DoctorTest {
         private final Map<String, String> proc = new HashMap<>();
 
         @Override
-        public boolean loadsNativeLibraries() {
+        public boolean canLoadNativeLibraries() {
             return loadsNativeLibraries;
         }
 
@@ -63,7 +63,7 @@ class DoctorTest {
         }
 
         @Override
-        public Optional<String> procFile(String name) {
+        public Optional<String> readProcFile(String name) {
             return Optional.ofNullable(proc.get(name));
         }
 
@@ -277,10 +277,10 @@ class DoctorTest {
 
     @Test
     void looksAtTheRealMachine() throws IOException {
-        assertThat(Machine.THIS.freeBytes(Files.createDirectory(directory.resolve("some"))))
+        assertThat(Machine.LOCAL.freeBytes(Files.createDirectory(directory.resolve("some"))))
                 .isPositive();
-        assertThat(Machine.THIS.mayUse(directory)).isTrue();
-        assertThat(Machine.THIS.openFilesMax(ProcessHandle.current().pid()).orElse(1))
+        assertThat(Machine.LOCAL.mayUse(directory)).isTrue();
+        assertThat(Machine.LOCAL.openFilesMax(ProcessHandle.current().pid()).orElse(1))
                 .isPositive();
     }
 

@@ -144,27 +144,27 @@ class MirrorCheckTest {
                 "[plugins.'io.containerd.grpc.v1.cri'.containerd]\ndefault_runtime_name = 'gpu'");
 
         put("etc/containerd/config.toml", "version = 2\n" + registry);
-        assertThat(RuntimeSurvey.unread(root.resolve("hosts"), root).orElseThrow())
+        assertThat(RuntimeSurvey.warningIfUnused(root.resolve("hosts"), root).orElseThrow())
                 .endsWith("not set");
         put("etc/containerd/config.toml", "version = 3\n" + registry);
-        assertThat(RuntimeSurvey.unread(root.resolve("hosts"), root)).isEmpty();
+        assertThat(RuntimeSurvey.warningIfUnused(root.resolve("hosts"), root)).isEmpty();
     }
 
     @Test
     void aDirectoryThatContainerdDoesNotReadIsNamed() throws IOException {
         write("");
         Path hosts = root.resolve("hosts");
-        assertThat(RuntimeSurvey.unread(hosts, root)).isEmpty();
+        assertThat(RuntimeSurvey.warningIfUnused(hosts, root)).isEmpty();
         put("etc/containerd/config.toml", "version = 2");
-        assertThat(RuntimeSurvey.unread(hosts, root).orElseThrow()).endsWith("not set");
+        assertThat(RuntimeSurvey.warningIfUnused(hosts, root).orElseThrow()).endsWith("not set");
         put("etc/containerd/config.toml", "[plugins.cri.registry]\nconfig_path = '/hosts/'");
-        assertThat(RuntimeSurvey.unread(hosts, root)).isEmpty();
+        assertThat(RuntimeSurvey.warningIfUnused(hosts, root)).isEmpty();
     }
 
     @Test
     void aPortThatNeverRespondsIsAProblem() throws IOException {
         try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(MirrorCheck.unresponsive(paused.getLocalPort(), 1)
+            assertThat(MirrorCheck.checkResponsive(paused.getLocalPort(), 1)
                             .orElseThrow()
                             .text())
                     .contains("pulls hang");

@@ -25,7 +25,7 @@ class ReachabilityCheckTest {
 
     @Test
     void aNodeBehindNatIsToldItsPublicAddressAndItsRelay() {
-        assertThat(ReachabilityCheck.examine("a", List.of(HUB, member("a", "shop", NAT.through("hub"))), List.of()))
+        assertThat(ReachabilityCheck.examine("a", List.of(HUB, member("a", "shop", NAT.withRelay("hub"))), List.of()))
                 .containsExactly(
                         new Finding(
                                 "reachability",

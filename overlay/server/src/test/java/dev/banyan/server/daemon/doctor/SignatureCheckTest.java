@@ -62,7 +62,7 @@ class SignatureCheckTest {
                 Section.at(OverlaySettings.of(ConfigFactory.parseString(text)).config(), "banyan")
                         .section("topic"));
 
-        List<Finding> findings = SignatureCheck.stores(permissions, List.of(durable));
+        List<Finding> findings = SignatureCheck.checkStores(permissions, List.of(durable));
 
         assertThat(findings)
                 .hasSize(open == null ? 0 : 1)

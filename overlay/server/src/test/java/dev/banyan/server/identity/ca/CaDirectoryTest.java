@@ -126,7 +126,7 @@ class CaDirectoryTest {
         return authority
                 .issue(
                         new CertificateAuthority.Subject(
-                                node, Certificates.newKeys().getPublic(), false),
+                                node, Certificates.newKeyPair().getPublic(), false),
                         now,
                         now.plus(YEAR))
                 .get(0);

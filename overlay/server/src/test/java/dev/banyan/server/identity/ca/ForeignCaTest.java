@@ -42,7 +42,7 @@ class ForeignCaTest {
     Path directory;
 
     private final Instant now = Instant.now();
-    private final KeyPair keys = Certificates.newKeys();
+    private final KeyPair keys = Certificates.newKeyPair();
 
     @Test
     void theAuthorityKeyIdentifierIsThatOfTheCa() throws Exception {
@@ -102,8 +102,8 @@ class ForeignCaTest {
 
     @Test
     void aRolloverCertificateStaysInTheChainAndANamesakeDoesNot() throws Exception {
-        KeyPair former = Certificates.newKeys();
-        KeyPair other = Certificates.newKeys();
+        KeyPair former = Certificates.newKeyPair();
+        KeyPair other = Certificates.newKeyPair();
         X509Certificate root = certificate(former, former, isCa(true));
         X509Certificate rollover = certificate(keys, former, isCa(true));
         CaDirectory ca = store(certificate(other, other, isCa(true)), root, rollover);
@@ -116,7 +116,7 @@ class ForeignCaTest {
 
     @Test
     void aNodeStoresNoCertificateThatDoesNotVerify() throws Exception {
-        KeyPair other = Certificates.newKeys();
+        KeyPair other = Certificates.newKeyPair();
         EnrolResponse.Granted granted = new EnrolResponse.Granted(
                 issue(store(root(isCa(true))), "a", now),
                 List.of(certificate(other, other, isCa(true))),

@@ -37,7 +37,11 @@ class JoinRulesTest {
 
     private JoinRules.Decision decide(TokenEntry token, int used, String key) {
         return JoinRules.decide(
-                token, used, new JoinRules.Name("Web-1", enrolled, revocations, isMember, false, reservedBy), key, NOW);
+                token,
+                used,
+                new JoinRules.NameState("Web-1", enrolled, revocations, isMember, false, reservedBy),
+                key,
+                NOW);
     }
 
     private String refusal(TokenEntry token) {

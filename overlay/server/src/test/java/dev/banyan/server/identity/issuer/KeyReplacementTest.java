@@ -70,7 +70,7 @@ class KeyReplacementTest {
         }
 
         @Override
-        public List<String> recordsOf(String node) {
+        public List<String> recordDigestsOf(String node) {
             return List.of();
         }
 
@@ -98,7 +98,7 @@ class KeyReplacementTest {
     }
 
     private EnrolResponse join(Optional<KeyPair> next) throws IOException {
-        KeyPair keys = identity.keys();
+        KeyPair keys = identity.loadOrCreateKeys();
         return handle(EnrolRequest.join(token, "web", keys.getPublic(), NOTHING).encode(keys.getPrivate(), next));
     }
 
@@ -127,7 +127,7 @@ class KeyReplacementTest {
     private Signer renew() throws IOException {
         now = now.plus(Duration.ofDays(45));
         Renewal renewal = new Renewal("web", identity, ProxySettings.DIRECT, () -> now);
-        renewal.useLocal(this::handle);
+        renewal.useLocalIssuer(this::handle);
         renewal.renew(files, NOTHING);
         assertThat(Files.readString(files.key())).containsOnlyOnce("BEGIN PRIVATE KEY");
         return stored();
@@ -137,7 +137,7 @@ class KeyReplacementTest {
     @Tag("smoke")
     void eachRenewalHasANewKeyAndTheFormerOneCannotRenew() throws IOException {
         assertThat(List.of(first.key(), renew().key(), renew().key())).doesNotHaveDuplicates();
-        assertThat(request(first, Optional.of(Certificates.newKeys())).toString())
+        assertThat(request(first, Optional.of(Certificates.newKeyPair())).toString())
                 .contains("revoked or replaced");
     }
 
@@ -155,7 +155,7 @@ class KeyReplacementTest {
     void aResponseThatArrivesAfterTheNodeHasStoppedIsLeftToTheNextStart() throws IOException {
         now = now.plus(Duration.ofDays(1));
         Renewal renewal = new Renewal("web", identity, ProxySettings.DIRECT, () -> now);
-        renewal.useLocal(request -> {
+        renewal.useLocalIssuer(request -> {
             renewal.stop();
             return handle(request);
         });
@@ -192,7 +192,7 @@ class KeyReplacementTest {
         try (NodeTls tls = NodeTls.of(security, "web").orElseThrow()) {
             assertThat(tls.signer().key()).isEqualTo(next.getPrivate());
         }
-        assertThat(identity.keys().getPublic()).isEqualTo(next.getPublic());
+        assertThat(identity.loadOrCreateKeys().getPublic()).isEqualTo(next.getPublic());
         assertThat(renew().key()).isNotIn(first.key(), next.getPrivate());
     }
 
@@ -255,7 +255,7 @@ class KeyReplacementTest {
 
         issuer.extendRevocations();
 
-        assertThat(trust.covering(renewed)).hasSize(1);
+        assertThat(trust.revocationsCovering(renewed)).hasSize(1);
     }
 
     private EnrolResponse joinAs(String name, List<String> allowed) throws IOException {
@@ -264,7 +264,7 @@ class KeyReplacementTest {
                 Duration.ZERO,
                 List.of("127.0.0.1:7360"),
                 now);
-        KeyPair keys = Certificates.newKeys();
+        KeyPair keys = Certificates.newKeyPair();
         return handle(
                 EnrolRequest.join(fresh, name, keys.getPublic(), NOTHING).encode(keys.getPrivate(), Optional.empty()));
     }

@@ -57,7 +57,7 @@ class TokenAdmissionTest {
         }
 
         @Override
-        public List<String> recordsOf(String node) {
+        public List<String> recordDigestsOf(String node) {
             return List.of();
         }
 
@@ -91,7 +91,7 @@ class TokenAdmissionTest {
     private String join(JoinToken token, String proof, String name) throws IOException {
         now = now.plusSeconds(2);
         KeyPair keys =
-                IdentityDirectory.in(Files.createTempDirectory(root, name)).keys();
+                IdentityDirectory.in(Files.createTempDirectory(root, name)).loadOrCreateKeys();
         JoinToken presented = JoinToken.parse(token.withProof(proof).text());
         byte[] request = EnrolRequest.join(presented, name, keys.getPublic(), new Declaration("", List.of()))
                 .encode(keys.getPrivate(), Optional.empty());

@@ -25,7 +25,7 @@ class ByteRangeTest {
             """)
     void appliesAHeaderToABlob(String header, String expected) {
         assertThat(ByteRange.parse(header, 100)
-                        .map(range -> range.response(100))
+                        .map(range -> range.contentRangeHeader(100))
                         .orElse("ignored"))
                 .isEqualTo(expected);
     }

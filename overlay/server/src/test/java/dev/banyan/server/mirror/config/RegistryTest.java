@@ -15,7 +15,7 @@ class RegistryTest {
         assertThat(Registry.parse("docker.io").base()).hasToString("https://registry-1.docker.io");
         assertThat(Registry.parse("GHCR.io").name()).isEqualTo("ghcr.io");
         assertThat(Registry.parse("http://127.0.0.1:5000").name()).isEqualTo("127.0.0.1:5000");
-        assertThat(Registry.parse("http://127.0.0.1:5000").at("/v2/a/tags/list"))
+        assertThat(Registry.parse("http://127.0.0.1:5000").apiUrl("/v2/a/tags/list"))
                 .hasToString("http://127.0.0.1:5000/v2/a/tags/list");
         for (String text : List.of("", "ghcr.io/team", "ftp://host", "user@host", "a b")) {
             assertThatThrownBy(() -> Registry.parse(text)).as(text).isInstanceOf(IllegalArgumentException.class);
@@ -26,15 +26,16 @@ class RegistryTest {
     void aRegistryMayBeBelowAPathOrAProjectOfAnotherServer() {
         Registry prefixed = Registry.parse("https://Repo.test/Api/Docker/");
         assertThat(prefixed.name()).isEqualTo("repo.test");
-        assertThat(prefixed.at("/v2/a/tags/list")).hasToString("https://repo.test/Api/Docker/v2/a/tags/list");
-        assertThat(prefixed.ping()).hasToString("https://repo.test/Api/Docker/v2/");
+        assertThat(prefixed.apiUrl("/v2/a/tags/list")).hasToString("https://repo.test/Api/Docker/v2/a/tags/list");
+        assertThat(prefixed.pingUrl()).hasToString("https://repo.test/Api/Docker/v2/");
 
         Registry project = Registry.parse("docker.io = https://harbor.test/v2/hub");
         assertThat(project.name()).isEqualTo("docker.io");
-        assertThat(project.at("/v2/library/a/tags/list")).hasToString("https://harbor.test/v2/hub/library/a/tags/list");
-        assertThat(project.ping()).hasToString("https://harbor.test/v2/");
+        assertThat(project.apiUrl("/v2/library/a/tags/list"))
+                .hasToString("https://harbor.test/v2/hub/library/a/tags/list");
+        assertThat(project.pingUrl()).hasToString("https://harbor.test/v2/");
 
-        assertThat(Registry.parse("https://r.test/v2/").at("/v2/a/tags/list"))
+        assertThat(Registry.parse("https://r.test/v2/").apiUrl("/v2/a/tags/list"))
                 .hasToString("https://r.test/v2/a/tags/list");
     }
 

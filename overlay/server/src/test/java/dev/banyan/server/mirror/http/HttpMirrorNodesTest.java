@@ -175,7 +175,8 @@ class HttpMirrorNodesTest {
         var parts = IntStream.range(0, 4)
                 .mapToObj(index -> {
                     long from = (2L + index / 2) * partBytes;
-                    return nodes.get(index % 2, "/ranges", "Range", new ByteRange(from, from + partBytes).request());
+                    return nodes.get(
+                            index % 2, "/ranges", "Range", new ByteRange(from, from + partBytes).rangeHeader());
                 })
                 .toList();
 

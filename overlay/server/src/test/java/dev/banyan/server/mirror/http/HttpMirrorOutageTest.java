@@ -121,7 +121,7 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         String key = StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty()));
         byte[] older = StoredResponse.of(
                         new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), "")
-                .entry(bytes("old"));
+                .toCacheEntry(bytes("old"));
         cache.put(key, older);
         assertThat(statusInOutage()).isEqualTo(200);
         fail(path, 403);
@@ -182,7 +182,7 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
     @Test
     void doesNotServeTheEmptyEntryOfAFailedDownload() throws Exception {
         HttpUrl url = HttpUrl.of(origin.uri("/repo" + path));
-        String key = CacheKeys.UNSIZED + url + " -1 etag " + TAG;
+        String key = CacheKeys.UNSIZED_PREFIX + url + " -1 etag " + TAG;
         cache.put(
                 StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty())),
                 StoredResponse.of(
@@ -190,7 +190,7 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
                                 1,
                                 new Freshness(1, 1, Long.MAX_VALUE),
                                 key)
-                        .entry(new byte[0]));
+                        .toCacheEntry(new byte[0]));
         cache.put(key, bytes(LARGE));
         assertThat(statusInOutage()).isEqualTo(200);
 

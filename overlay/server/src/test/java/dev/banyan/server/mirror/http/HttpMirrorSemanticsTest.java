@@ -48,7 +48,7 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
 
     @Test
     void aDigestUrlAndItsRangesNeedAnAuthorizedGet() throws Exception {
-        String path = "/" + Sha256.of(bytes(LARGE));
+        String path = "/" + Sha256.prefixedHex(bytes(LARGE));
         origin.answer("/repo" + path, exchange -> {
             if (exchange.getRequestMethod().equals("HEAD")
                     || exchange.getRequestHeaders().containsKey("X-JFrog-Art-Api")) {
@@ -223,13 +223,15 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
         origin.answer(
                 "/repo" + path,
                 exchange -> origin.send(
-                        exchange, bytes(Sha256.of(exchange.getRequestBody().readAllBytes())), TAG));
+                        exchange,
+                        bytes(Sha256.prefixedHex(exchange.getRequestBody().readAllBytes())),
+                        TAG));
         String body = "x".repeat(HttpExchange.BODY_BYTES_MAX);
 
         assertThat(post(path, body + "x").statusCode()).isEqualTo(413);
         // Together they exceed the server's buffers.
         for (int i = 0; i < 5; i++) {
-            assertThat(post(path, body).body()).isEqualTo(Sha256.of(bytes(body)));
+            assertThat(post(path, body).body()).isEqualTo(Sha256.prefixedHex(bytes(body)));
         }
         fail(path, 503);
         assertThat(post(path, "").statusCode()).isEqualTo(503);

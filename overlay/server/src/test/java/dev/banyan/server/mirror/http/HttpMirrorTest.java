@@ -219,7 +219,7 @@ class HttpMirrorTest extends HttpMirrorFixture {
     @ParameterizedTest
     @ValueSource(strings = {"HUGGINGFACE", "APT", "MAVEN", "CURL", "PIP", "NPM"})
     void theSetupNamesOriginAndMirror(ClientSetup.Client client) {
-        List<String> lines = ClientSetup.of(
+        List<String> lines = ClientSetup.generate(
                 client, settings("http.5010 = \"https://origin.test\""), Optional.empty(), Path.of("etc"));
 
         assertThat(String.join("\n", lines)).contains("https://origin.test", "http://127.0.0.1:5010");

@@ -122,7 +122,7 @@ class PackageIndexTest extends HttpMirrorFixture {
         "yarn/1.22.0 npm/? node/v22, https://registry.npmjs.org/a.tgz, false"
     })
     void npmKeepsThePublicRegistrysLinksForItsLockFile(String agent, String link, boolean isKept) {
-        assertThat(PackageIndex.isTranslatedBy(agent, link)).isEqualTo(isKept);
+        assertThat(PackageIndex.isRewrittenByClient(agent, link)).isEqualTo(isKept);
     }
 
     @Test

@@ -107,7 +107,9 @@ class PackageManagersTest {
                 "application/vnd.pypi.simple.v1+" + name,
                 name.equals("html")
                         ? "<!DOCTYPE html><a href='%s#sha256=%s'>wheel</a>"
-                                .formatted(files.uri(file), Sha256.of(wheel).substring(Sha256.PREFIX.length()))
+                                .formatted(
+                                        files.uri(file),
+                                        Sha256.prefixedHex(wheel).substring(Sha256.PREFIX.length()))
                         : "{\"files\":[{\"url\":\"%s\",\"hashes\":{}}]}".formatted(files.uri(file)));
         String install = "python3 -m pip install --disable-pip-version-check --target site " + name
                 + "; cmp site/payload ../payload";
@@ -163,7 +165,7 @@ class PackageManagersTest {
                 Size: %d
                 SHA256: %s
                 """.formatted(
-                        payload.length, Sha256.of(payload).substring(Sha256.PREFIX.length())));
+                        payload.length, Sha256.prefixedHex(payload).substring(Sha256.PREFIX.length())));
         List<String> sources = List.of(
                 "echo \"deb [trusted=yes] $repo stable/\" >> etc/apt/sources.list\n",
                 "printf 'Types: deb\\nURIs: %s/\\nSuites: stable/\\nTrusted: yes\\n' $repo > etc/apt/sources.list.d/a.sources\n");

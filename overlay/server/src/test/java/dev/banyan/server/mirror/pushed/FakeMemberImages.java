@@ -12,7 +12,7 @@ import java.util.function.Function;
 /** A member that is up to date, has no pushed images and downloads none. */
 public class FakeMemberImages implements MemberImages {
     @Override
-    public List<ServedImage> served(String repository) {
+    public List<ServedImage> servedImages(String repository) {
         return List.of();
     }
 
@@ -22,7 +22,7 @@ public class FakeMemberImages implements MemberImages {
     }
 
     @Override
-    public Optional<InputStream> arriving(String digest, long position, boolean mayWait) {
+    public Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait) {
         return Optional.empty();
     }
 
@@ -32,15 +32,15 @@ public class FakeMemberImages implements MemberImages {
     }
 
     @Override
-    public boolean isStarting(String repository) {
+    public boolean isDownloadStarting(String repository) {
         return false;
     }
 
     @Override
-    public Runnable postpone(String repository) {
+    public Runnable postponeDownloads(String repository) {
         return () -> {};
     }
 
     @Override
-    public void findLayersWith(Function<String, CompletionStage<Set<String>>> layers) {}
+    public void setLayerFinder(Function<String, CompletionStage<Set<String>>> layers) {}
 }

@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PendingImagesTest {
-    private static final String LAYER = Sha256.of(new byte[7]);
+    private static final String LAYER = Sha256.prefixedHex(new byte[7]);
 
     private final Map<String, byte[]> arrived = new HashMap<>();
     private final PendingImages images = new PendingImages(
             new FakeMemberImages() {
                 @Override
-                public Optional<InputStream> arriving(String digest, long position, boolean mayWait) {
+                public Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait) {
                     return Optional.ofNullable(arrived.get(digest)).map(ByteArrayInputStream::new);
                 }
             },
@@ -33,8 +33,8 @@ class PendingImagesTest {
 
     private String arrive(String json) {
         byte[] body = json.getBytes(StandardCharsets.UTF_8);
-        arrived.put(Sha256.of(body), body);
-        return Sha256.of(body);
+        arrived.put(Sha256.prefixedHex(body), body);
+        return Sha256.prefixedHex(body);
     }
 
     private String manifestWithLayerOfType(String type) {
@@ -47,7 +47,8 @@ class PendingImagesTest {
             String image = manifestWithLayerOfType(type);
 
             assertThat(images.find(List.of(image), LAYER)).contains(new PendingImages.Part(image, LAYER, 7, false));
-            assertThat(images.find(List.of(image), Sha256.of(new byte[1]))).isEmpty();
+            assertThat(images.find(List.of(image), Sha256.prefixedHex(new byte[1])))
+                    .isEmpty();
         }
     }
 

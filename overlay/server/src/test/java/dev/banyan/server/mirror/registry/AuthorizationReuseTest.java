@@ -124,7 +124,7 @@ class AuthorizationReuseTest {
 
     @Test
     void anAuthorizationExpiresEvenWhileItIsUsed() {
-        Authorizations authorizations = new Authorizations(Duration.ofNanos(60));
+        AuthorizationCache authorizations = new AuthorizationCache(Duration.ofNanos(60));
         authorizations.add("request", 0, new CompletableFuture<>());
         assertThat(authorizations.find("request", 59)).isPresent();
         assertThat(authorizations.find("request", 60)).isEmpty();
@@ -132,7 +132,7 @@ class AuthorizationReuseTest {
 
     @Test
     void aLifetimeOfZeroDisablesReuse() {
-        Authorizations authorizations = new Authorizations(Duration.ZERO);
+        AuthorizationCache authorizations = new AuthorizationCache(Duration.ZERO);
         authorizations.add("request", 1, new CompletableFuture<>());
         assertThat(authorizations.find("request", 0)).isEmpty();
     }

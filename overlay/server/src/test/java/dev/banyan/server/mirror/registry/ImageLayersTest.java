@@ -18,7 +18,7 @@ class ImageLayersTest {
     private final ImageLayers layers = new ImageLayers(() -> 0, false, bundles::add);
 
     private static RegistryPath path(int index) {
-        return new RegistryPath("app", RegistryPath.BLOBS, Sha256.of(new byte[index]));
+        return new RegistryPath("app", RegistryPath.BLOBS, Sha256.prefixedHex(new byte[index]));
     }
 
     private void pull(long layerBytes, IntStream indexes) {
@@ -32,7 +32,7 @@ class ImageLayersTest {
         layers.add("app", manifest, "owner");
         indexes.forEach(index -> {
             layers.requested(path(index), "owner");
-            assertThat(layers.granted(path(index))).isEmpty();
+            assertThat(layers.onGranted(path(index))).isEmpty();
         });
     }
 
@@ -59,7 +59,7 @@ class ImageLayersTest {
         pull(1000, IntStream.empty());
         IntStream.range(0, 6).forEach(index -> layers.requested(path(index), "other"));
         assertThat(bundles).isEmpty();
-        layers.granted(path(0));
+        layers.onGranted(path(0));
         assertThat(bundles).map(List::size).containsExactly(10);
     }
 
@@ -74,7 +74,7 @@ class ImageLayersTest {
         manifest.putObject("config").put("digest", path(1).reference()).put("size", 1);
         ahead.add("app", manifest, "owner");
         assertThat(ahead.requested(path(0), "owner")).containsExactly(new ImageLayers.Layer(path(1), 1));
-        assertThat(ahead.granted(path(0))).isEmpty();
+        assertThat(ahead.onGranted(path(0))).isEmpty();
     }
 
     @Test

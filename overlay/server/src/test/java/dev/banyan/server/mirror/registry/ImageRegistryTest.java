@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.mirror.config.MirrorSettings;
@@ -38,7 +38,7 @@ class ImageRegistryTest {
     @TempDir
     Path docker;
 
-    private final Origin origin = Origin.of(OriginSettings.defaults());
+    private final OriginClient origin = OriginClient.of(OriginSettings.defaults());
     private volatile String validToken = "t1";
     private WebServer server;
     private String index;
@@ -137,7 +137,8 @@ class ImageRegistryTest {
         assertThat(parts)
                 .extracting(part -> part.options().digest().orElseThrow())
                 .containsExactly(index, amd, CONFIG, LAYER);
-        assertThat(registry.renewed(parts.get(3)).options().headers()).containsEntry("Authorization", "Bearer t1");
+        assertThat(registry.withFreshToken(parts.get(3)).options().headers())
+                .containsEntry("Authorization", "Bearer t1");
     }
 
     @Test
@@ -180,7 +181,7 @@ class ImageRegistryTest {
                 .parts()
                 .get(3);
         validToken = "t2";
-        assertThat(registry.renewed(layer).options().headers()).containsEntry("Authorization", "Bearer t2");
+        assertThat(registry.withFreshToken(layer).options().headers()).containsEntry("Authorization", "Bearer t2");
     }
 
     @Test
@@ -206,7 +207,7 @@ class ImageRegistryTest {
                 .parts()
                 .get(3);
         validToken = "t2";
-        assertThatThrownBy(() -> registry.renewed(layer)).hasMessageContainingAll("expired", "docker login");
+        assertThatThrownBy(() -> registry.withFreshToken(layer)).hasMessageContainingAll("expired", "docker login");
     }
 
     @Test
@@ -248,9 +249,9 @@ class ImageRegistryTest {
         ImageRegistry.Part layer = registry.contents(List.of(Platform.parse("linux/amd64")))
                 .parts()
                 .get(3);
-        registry.renewed(layer);
+        registry.withFreshToken(layer);
         assertThat(count).hasValue(2);
-        assertThatThrownBy(() -> registry.renewed(layer)).hasMessageContainingAll("429", "21600 s");
+        assertThatThrownBy(() -> registry.withFreshToken(layer)).hasMessageContainingAll("429", "21600 s");
     }
 
     @Test

@@ -74,10 +74,10 @@ class MirrorFailureTest {
         new Random(1).nextBytes(LAYER);
     }
 
-    private static final String BLOB = "/v2/app/blobs/" + Sha256.of(LAYER);
+    private static final String BLOB = "/v2/app/blobs/" + Sha256.prefixedHex(LAYER);
 
     private final HttpServer servers = new HttpServer("registry", new HttpLimits(64, 8, 8192, SOON, SOON, SOON));
-    private FetchResources origins = new FetchResources(OriginSettings.defaults(), "test", DiskBudget.plain());
+    private FetchResources origins = new FetchResources(OriginSettings.defaults(), "test", DiskBudget.withoutLimits());
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final int port = FreePorts.next();
 
@@ -207,7 +207,7 @@ class MirrorFailureTest {
                 new StoredResponses(() -> null),
                 key -> notShared());
         mirror = MirrorServer.start(
-                settings.allPorts(),
+                settings.registryPorts(),
                 new RegistryMirror(
                         settings,
                         named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO),
@@ -239,7 +239,7 @@ class MirrorFailureTest {
             exchange.respond(200, LAYER);
             return;
         }
-        exchange.responseHeaders().set("Content-Range", range.get().response(LAYER.length));
+        exchange.responseHeaders().set("Content-Range", range.get().contentRangeHeader(LAYER.length));
         exchange.respond(206, Arrays.copyOfRange(LAYER, (int) range.get().from(), (int)
                 range.get().to()));
     }
@@ -335,7 +335,9 @@ class MirrorFailureTest {
                 .withFallback(ConfigFactory.defaultReference());
         origins.close();
         origins = new FetchResources(
-                OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()), "test", DiskBudget.plain());
+                OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()),
+                "test",
+                DiskBudget.withoutLimits());
         start("http://" + registryAddress, false);
         for (int i = 0; i < 3; i++) {
             assertThat(ask("GET", "/v2/app/manifests/v1").statusCode()).isEqualTo(503);
@@ -373,7 +375,7 @@ class MirrorFailureTest {
     @Test
     void aManifestIsRelayedWhateverHeadSays() throws Exception {
         String type = "application/vnd.oci.image.index.v1+json";
-        String digest = Sha256.of(LAYER);
+        String digest = Sha256.prefixedHex(LAYER);
         HttpHandler broken = exchange -> {
             throw new IOException("no HEAD");
         };
@@ -384,8 +386,8 @@ class MirrorFailureTest {
                 status(500),
                 broken,
                 status(200, "Content-Type", type),
-                status(200, Relay.DIGEST, digest),
-                status(200, Relay.DIGEST, digest, "Content-Type", type))) {
+                status(200, Relay.DIGEST_HEADER, digest),
+                status(200, Relay.DIGEST_HEADER, digest, "Content-Type", type))) {
             registry = exchange -> (exchange.isHead() ? head : status(200, "Content-Type", type)).handle(exchange);
             HttpResponse<byte[]> manifest = ask("GET", "/v2/app/manifests/v1");
             assertThat(manifest.statusCode()).isEqualTo(200);
@@ -447,18 +449,18 @@ class MirrorFailureTest {
         group = Optional.of(new Prefix(index, index.length));
         registry = status(503);
         start("http://" + registryAddress, true);
-        assertThat(ask("HEAD", "/v2/app/manifests/" + Sha256.of(index))
+        assertThat(ask("HEAD", "/v2/app/manifests/" + Sha256.prefixedHex(index))
                         .headers()
                         .map())
                 .containsEntry("content-type", List.of("application/vnd.oci.image.index.v1+json"))
                 .containsEntry("content-length", List.of("16"))
-                .containsEntry("docker-content-digest", List.of(Sha256.of(index)));
+                .containsEntry("docker-content-digest", List.of(Sha256.prefixedHex(index)));
     }
 
     @Test
     void aRegistryWithoutTlsGetsThatAdviceAndIsNoOutage() throws Exception {
         try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            origins.blocking().execute(() -> {
+            origins.clientPool().execute(() -> {
                 try (Socket client = plain.accept()) {
                     client.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                     client.getInputStream().readAllBytes();
@@ -475,7 +477,7 @@ class MirrorFailureTest {
     void theSignatureExtensionIsAnnouncedAndRelayed() throws Exception {
         start("http://" + registryAddress + "/base/v2/project", false);
         registry = status(200, "X-Registry-Supports-Signatures", "1");
-        String signatures = "/app/signatures/" + Sha256.of(LAYER);
+        String signatures = "/app/signatures/" + Sha256.prefixedHex(LAYER);
         assertThat(ask("GET", "/v2/").headers().firstValue("X-Registry-Supports-Signatures"))
                 .contains("1");
         assertThat(ask("GET", "/extensions/v2" + signatures).statusCode()).isEqualTo(200);

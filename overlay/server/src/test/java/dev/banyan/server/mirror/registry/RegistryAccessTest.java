@@ -99,7 +99,7 @@ class RegistryAccessTest {
                     && (List.of(readers).contains(login)
                             || exchange.getRequestMethod().equals("HEAD"))) {
                 exchange.getResponseHeaders().set("Content-Type", "application/vnd.oci.image.manifest.v1+json");
-                exchange.getResponseHeaders().set(Relay.DIGEST, digest(content));
+                exchange.getResponseHeaders().set(Relay.DIGEST_HEADER, digest(content));
                 registry.send(exchange, content.getBytes(StandardCharsets.UTF_8), "\"1\"");
             } else {
                 refuse(exchange, ",scope=\"repository:hub/" + path.replaceFirst("/.*", "") + ":pull\"");
@@ -251,10 +251,11 @@ class RegistryAccessTest {
     @Test
     void theDoctorsProbeSeesAFailureThatTheCacheHidesFromClients() {
         get("absent/manifests/1", NOBODY);
-        assertThat(MirrorProbe.all(settings)).containsExactly(new MirrorProbe("r.test", Optional.empty(), false));
+        assertThat(MirrorProbe.probeAll(settings)).containsExactly(new MirrorProbe("r.test", Optional.empty(), false));
         outage = 503;
         assertThat(get("", NOBODY).statusCode()).isEqualTo(200);
-        assertThat(MirrorProbe.all(settings).get(0).failure().orElseThrow()).contains("503");
+        assertThat(MirrorProbe.probeAll(settings).get(0).failure().orElseThrow())
+                .contains("503");
     }
 
     @Test

@@ -16,20 +16,20 @@ class RegistryHealthTest {
     private CompletableFuture<?> probe() {
         probeCount++;
         if (isUp) {
-            health.responded();
+            health.recordResponse();
             return CompletableFuture.completedFuture(null);
         }
-        nowNanos += RegistryHealth.SLOW.toNanos();
+        nowNanos += RegistryHealth.SLOW_THRESHOLD.toNanos();
         return new CompletableFuture<>();
     }
 
     private void failSlowly() {
-        health.failed(nowNanos - RegistryHealth.SLOW.toNanos());
+        health.recordFailure(nowNanos - RegistryHealth.SLOW_THRESHOLD.toNanos());
     }
 
     @Test
     void aQuickFailureAffectsNoOtherRequest() {
-        health.failed(nowNanos);
+        health.recordFailure(nowNanos);
         assertThat(health.isResponsive()).isTrue();
         assertThat(probeCount).isZero();
     }
@@ -63,7 +63,7 @@ class RegistryHealthTest {
 
     @Test
     void aRegistryThatIsMerelySlowHasNotFailed() {
-        health.stalled();
+        health.recordStall();
         assertThat(health.isResponsive()).isFalse();
         assertThat(health.isDown()).isFalse();
     }

@@ -24,7 +24,7 @@ class ClientSetupTest {
         String mirror = "port = 5000, registries = [" + registries + "], ports {" + ports + "}";
         MirrorSettings settings =
                 MirrorSettings.from(Section.at(ConfigFactory.parseString("mirror {" + mirror + "}"), "mirror"));
-        return String.join("\n", ClientSetup.of(client, settings, caFile, etc));
+        return String.join("\n", ClientSetup.generate(client, settings, caFile, etc));
     }
 
     /** The code blocks of the manual. */

@@ -84,7 +84,7 @@ class ContainerdStoreTest {
         Layer(int bytes, boolean isDownloadable) throws IOException {
             content = new byte[bytes];
             RANDOM.nextBytes(content);
-            digest = Sha256.of(content);
+            digest = Sha256.prefixedHex(content);
             file = Files.write(root.resolve("store/blobs/sha256/" + Sha256.hex(content)), content);
             path = "/v2/private/blobs/" + digest;
             registry.answer(path, exchange -> {
@@ -152,9 +152,9 @@ class ContainerdStoreTest {
         Files.write(layer.file, damaged);
 
         try {
-            assertThat(Sha256.of(get(OTHER, layer.path, LOGIN).body())).isEqualTo(layer.digest);
+            assertThat(Sha256.prefixedHex(get(OTHER, layer.path, LOGIN).body())).isEqualTo(layer.digest);
         } catch (CompletionException aborted) {
-            assertThat(Sha256.of(get(OTHER, layer.path, LOGIN).body())).isEqualTo(layer.digest);
+            assertThat(Sha256.prefixedHex(get(OTHER, layer.path, LOGIN).body())).isEqualTo(layer.digest);
         }
     }
 

@@ -9,9 +9,9 @@ import dev.banyan.tree.protocol.NodeId;
  */
 final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */
-    private static final double CHANGE_SHARE = 0.1;
+    private static final double REPORTED_CHANGE_MIN = 0.1;
 
-    private final AccessEstimate estimate = new AccessEstimate();
+    private final AccessRateEstimator estimate = new AccessRateEstimator();
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
     private final MemberTracker roster;
@@ -24,7 +24,7 @@ final class AccessReports {
     }
 
     /** Sets this node's upload limit (0 for none), and reports its rates. */
-    void limited(long upBitsPerSecond, long nowNanos) {
+    void setUploadLimit(long upBitsPerSecond, long nowNanos) {
         estimate.setUpLimit(upBitsPerSecond);
         reportOwnRates(nowNanos);
     }
@@ -33,24 +33,24 @@ final class AccessReports {
      * Records the rates of one transfer in one measurement window. Ignores the transfer's first window, because the
      * transfer was active for only a part of it. Also ignores transfers that have their own rate limit.
      *
-     * @param busy whether the transfer had to wait for a CPU during the window
+     * @param wasCpuBound whether the transfer had to wait for a CPU during the window
      */
-    void measured(TransferRecord transfer, AccessRate window, boolean busy, long nowNanos) {
+    void recordWindow(TransferRecord transfer, AccessRate window, boolean wasCpuBound, long nowNanos) {
         boolean first = !transfer.firstWindowEnded;
         transfer.firstWindowEnded = true;
         if (first || transfer.limit.bitsPerSecond() > 0) {
             return;
         }
-        transfer.measured = window;
+        transfer.measuredRate = window;
         transfer.measuredNanos = nowNanos;
         double down = 0;
         double up = 0;
-        for (TransferRecord other : transfers.view()) {
+        for (TransferRecord other : transfers.readOnlyView()) {
             double overlap = overlap(nowNanos - other.measuredNanos);
-            down += other.measured.down() * overlap;
-            up += other.measured.up() * overlap;
+            down += other.measuredRate.down() * overlap;
+            up += other.measuredRate.up() * overlap;
         }
-        if (busy) {
+        if (wasCpuBound) {
             // The CPU may have limited these rates, so they are recorded as a lower bound, and trigger no report.
             estimate.add(new AccessRate((long) down, (long) up, false), nowNanos);
             return;
@@ -59,17 +59,19 @@ final class AccessReports {
         AccessRate best = estimate.best(nowNanos);
         boolean saturationChanged =
                 best.upFull() != reported.upFull() || !best.onlyTo().equals(reported.onlyTo());
-        if (saturationChanged || differ(best.up(), reported.up()) || differ(best.down(), reported.down())) {
+        if (saturationChanged
+                || differSignificantly(best.up(), reported.up())
+                || differSignificantly(best.down(), reported.down())) {
             reportOwnRates(nowNanos);
         }
     }
 
-    AccessRate own(long nowNanos) {
+    AccessRate ownRates(long nowNanos) {
         return estimate.best(nowNanos);
     }
 
-    private static boolean differ(long rate, long reported) {
-        return Math.abs(rate - reported) > CHANGE_SHARE * reported;
+    private static boolean differSignificantly(long rate, long reported) {
+        return Math.abs(rate - reported) > REPORTED_CHANGE_MIN * reported;
     }
 
     /**
@@ -87,7 +89,7 @@ final class AccessReports {
     void reportOwnRates(long nowNanos) {
         AccessRate best = estimate.best(nowNanos);
         boolean staysUnknown = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
-        if (!staysUnknown && !transfers.view().isEmpty()) {
+        if (!staysUnknown && !transfers.readOnlyView().isEmpty()) {
             reported = best;
             report(neighbourhood.self, best, nowNanos);
         }

@@ -37,7 +37,7 @@ public record Bundle(String scope, List<Part> parts) {
 
     private static final String PREFIX = "bundle ";
     private static final int SCOPE_CHARS = 16;
-    private static final Pattern PART = Pattern.compile("([\\w-]{43}):([1-9]\\d{0,6})");
+    private static final Pattern PART_PATTERN = Pattern.compile("([\\w-]{43}):([1-9]\\d{0,6})");
 
     /** A blob of a bundle, whose key is {@code sha256:} and 64 lower-case hexadecimal digits. */
     public record Part(String key, int bytes) {}
@@ -50,19 +50,19 @@ public record Bundle(String scope, List<Part> parts) {
         return Sha256.hex(site.path()).substring(0, SCOPE_CHARS);
     }
 
-    public static boolean isKey(String key) {
+    public static boolean isBundleKey(String key) {
         return key.startsWith(PREFIX);
     }
 
     /** Parses a cache key; empty if the key is not that of a valid bundle. */
     public static Optional<Bundle> parse(String key) {
-        if (!isKey(key)) {
+        if (!isBundleKey(key)) {
             return Optional.empty();
         }
         String[] words = key.substring(PREFIX.length()).split(" ", -1);
         List<Part> parts = new ArrayList<>();
         for (int index = 1; index < words.length; index++) {
-            Matcher part = PART.matcher(words[index]);
+            Matcher part = PART_PATTERN.matcher(words[index]);
             if (index > PARTS_MAX || !part.matches() || Integer.parseInt(part.group(2)) > PART_BYTES_MAX) {
                 return Optional.empty();
             }

@@ -52,7 +52,7 @@ final class CacheHolders {
      *
      * @param roster all members in the root's tree
      */
-    void addTo(
+    void addHoldersTo(
             NavigableMap<NodeId, RosterMember> participants,
             TransferRecord transfer,
             SortedMap<NodeId, RosterMember> roster) {
@@ -68,7 +68,7 @@ final class CacheHolders {
             NodeId node = bySite.get(site);
             RosterMember holder = node == null ? null : roster.get(node);
             if (holder != null && holder.member().slots() > 0 && !site.equals(source.site())) {
-                participants.put(holder.id(), holder.holdingContent());
+                participants.put(holder.id(), holder.withContentHeld());
             }
         }
     }

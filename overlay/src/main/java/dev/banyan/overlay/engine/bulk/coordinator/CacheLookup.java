@@ -46,7 +46,7 @@ final class CacheLookup {
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The factor by which the timeouts for responses grow while this node is short of CPU time. */
-    private static final int STARVED_FACTOR = 3;
+    private static final int CPU_STARVED_FACTOR = 3;
 
     private static final int KEYS_MAX = 1000;
     private static final int SITES_MAX = 1024;
@@ -68,7 +68,7 @@ final class CacheLookup {
 
         final @Nullable NodeId askedBy;
         /** The deadline for each outstanding response, by the node that owes it: a child, or this node itself. */
-        final Map<NodeId, Long> awaited = new TreeMap<>();
+        final Map<NodeId, Long> responseDeadlines = new TreeMap<>();
 
         final Map<Site, Holder> holders = new TreeMap<>();
         /**
@@ -84,7 +84,7 @@ final class CacheLookup {
 
         /** The claimant's site; null unless this node began the lookup and may still choose a holder. */
         @Nullable
-        Site target;
+        Site claimantSite;
 
         Optional<NodeId> nearest = Optional.empty();
         int distance = Integer.MAX_VALUE;
@@ -104,7 +104,7 @@ final class CacheLookup {
      * The {@link #lookups} that have not ended: this node has yet to send its final response, or still waits for
      * responses or for a nearer holder.
      */
-    private final Map<String, Lookup> open = new LinkedHashMap<>();
+    private final Map<String, Lookup> unfinished = new LinkedHashMap<>();
     /** The neighbours, and this node, that have not responded since they missed a deadline. */
     private final Set<NodeId> overdue = new TreeSet<>();
 
@@ -121,42 +121,45 @@ final class CacheLookup {
      * @param expectsHolder whether a member probably has the content, so that it is worth waiting for distant and busy
      *     members
      */
-    void begin(TransferMessage.ClaimFetch claim, Site target, boolean expectsHolder, long nowNanos) {
+    void begin(TransferMessage.ClaimFetch claim, Site claimantSite, boolean expectsHolder, long nowNanos) {
         String key = claim.key();
         lastNumber++;
         Lookup lookup = new Lookup(lastNumber, null);
-        lookup.target = target;
+        lookup.claimantSite = claimantSite;
         lookup.earlyResultNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
         // The root does not know which layers are in a member's containerd store, so a holder is always possible.
-        if (Bundle.isKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
+        if (Bundle.isBundleKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
             lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }
-        query(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
+        startSearch(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
     }
 
     /** Relays a neighbour's query, and searches this node's cache. */
-    void sought(TransferMessage.ContentSought message, NodeId askedBy, long nowNanos) {
-        query(message, new Lookup(message.lookup(), askedBy), nowNanos);
+    void onQuery(TransferMessage.ContentSought message, NodeId askedBy, long nowNanos) {
+        startSearch(message, new Lookup(message.lookup(), askedBy), nowNanos);
     }
 
-    private void query(TransferMessage.ContentSought message, Lookup lookup, long nowNanos) {
+    private void startSearch(TransferMessage.ContentSought message, Lookup lookup, long nowNanos) {
         String key = message.key();
         remember(key, lookup);
         lookup.mayHaveParts.add(neighbourhood.self);
-        if (Bundle.isKey(key)) {
+        if (Bundle.isBundleKey(key)) {
             neighbourhood.children().forEach(lookup.mayHaveParts::add);
         }
-        open.put(key, lookup);
+        unfinished.put(key, lookup);
         Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
                 .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
-                .forEach(node -> lookup.awaited.put(node, nowNanos + timeout().toNanos()));
+                .forEach(node ->
+                        lookup.responseDeadlines.put(node, nowNanos + timeout().toNanos()));
         neighbourhood.flood(message, lookup.askedBy);
         effects.accept(
-                new CoordinatorEffect.LookInStore(key, message.authorized().orElse(false)));
+                new CoordinatorEffect.SearchCache(key, message.authorized().orElse(false)));
     }
 
     private Duration timeout() {
-        return neighbourhood.starved ? FetchLeases.STALL.multipliedBy(STARVED_FACTOR) : FetchLeases.STALL;
+        return neighbourhood.starved
+                ? FetchLeases.STALL_TIMEOUT.multipliedBy(CPU_STARVED_FACTOR)
+                : FetchLeases.STALL_TIMEOUT;
     }
 
     private void remember(String key, Lookup lookup) {
@@ -169,38 +172,38 @@ final class CacheLookup {
 
     private void forget(String key) {
         lookups.remove(key);
-        open.remove(key);
+        unfinished.remove(key);
     }
 
     /** Whether a lookup that this node began has no result yet. */
     boolean isRunning(String key) {
-        Lookup lookup = open.get(key);
-        return lookup != null && lookup.target != null && !lookup.reported;
+        Lookup lookup = unfinished.get(key);
+        return lookup != null && lookup.claimantSite != null && !lookup.reported;
     }
 
     /** Makes the result that was returned for the key final: a holder that is reported later causes no second result. */
     void ignoreLateHolders(String key) {
-        Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.target = null);
+        Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.claimantSite = null);
     }
 
     /** Records that this node has searched its own cache. */
-    void searchedHere(String key, boolean lacksAllParts) {
-        responded(neighbourhood.self, open.get(key), lacksAllParts);
+    void onLocalSearchEnded(String key, boolean lacksAllParts) {
+        recordResponse(neighbourhood.self, unfinished.get(key), lacksAllParts);
     }
 
     /** Records a child's final response, which states that the search in its subtree has ended. */
-    void searched(TransferMessage.CachesSearched message, NodeId child) {
-        Lookup lookup = open.get(message.key());
-        responded(
+    void onFinalResponse(TransferMessage.CachesSearched message, NodeId child) {
+        Lookup lookup = unfinished.get(message.key());
+        recordResponse(
                 child,
                 lookup != null && lookup.number == message.lookup() ? lookup : null,
                 message.lacksAllParts().orElse(false));
     }
 
-    private void responded(NodeId node, @Nullable Lookup lookup, boolean lacksAllParts) {
+    private void recordResponse(NodeId node, @Nullable Lookup lookup, boolean lacksAllParts) {
         overdue.remove(node);
         if (lookup != null) {
-            lookup.awaited.remove(node);
+            lookup.responseDeadlines.remove(node);
             if (lacksAllParts) {
                 lookup.mayHaveParts.remove(node);
             }
@@ -209,7 +212,7 @@ final class CacheLookup {
 
     void neighbourLost(NodeId peer) {
         overdue.remove(peer);
-        open.values().forEach(lookup -> lookup.awaited.remove(peer));
+        unfinished.values().forEach(lookup -> lookup.responseDeadlines.remove(peer));
     }
 
     /**
@@ -220,7 +223,7 @@ final class CacheLookup {
      * @return whether the holder was recorded, which requires that it is the first of its site and that fewer than
      *     {@link #SITES_MAX} sites have a holder
      */
-    boolean found(TransferMessage.ContentKept message, @Nullable NodeId via, Site site, long nowNanos) {
+    boolean recordHolder(TransferMessage.ContentKept message, @Nullable NodeId via, Site site, long nowNanos) {
         Lookup lookup = lookups.get(message.key());
         if (lookup == null) {
             // This node has not seen the query, because the child received it from its previous parent.
@@ -233,32 +236,32 @@ final class CacheLookup {
             return false;
         }
         neighbourhood.sendToParent(message);
-        Site target = lookup.target;
-        if (target != null && target.distanceTo(site) < lookup.distance) {
+        Site claimantSite = lookup.claimantSite;
+        if (claimantSite != null && claimantSite.distanceTo(site) < lookup.distance) {
             lookup.nearest = Optional.of(message.member());
             lookup.earlyResultNanos = TreeProtocol.NEVER;
-            lookup.distance = target.distanceTo(site);
+            lookup.distance = claimantSite.distanceTo(site);
             long waitNanos = lookup.distance == 0 ? 0 : NEARER_HOLDER_TIMEOUT.toNanos();
             lookup.chooseHolderNanos = Math.min(lookup.chooseHolderNanos, nowNanos + waitNanos);
-            open.put(message.key(), lookup);
+            unfinished.put(message.key(), lookup);
         }
         return true;
     }
 
     /** Sends the final responses that are due, and returns the results that are due. */
     List<Result> update(long nowNanos) {
-        if (open.isEmpty()) {
+        if (unfinished.isEmpty()) {
             return List.of();
         }
         List<Result> results = new ArrayList<>();
-        new LinkedHashMap<>(open).forEach((key, lookup) -> {
-            lookup.awaited.forEach((node, deadlineNanos) -> {
+        new LinkedHashMap<>(unfinished).forEach((key, lookup) -> {
+            lookup.responseDeadlines.forEach((node, deadlineNanos) -> {
                 if (nowNanos >= deadlineNanos) {
                     overdue.add(node);
                 }
             });
-            lookup.awaited.values().removeIf(deadlineNanos -> nowNanos >= deadlineNanos);
-            if (nowNanos >= dueNanos(lookup)) {
+            lookup.responseDeadlines.values().removeIf(deadlineNanos -> nowNanos >= deadlineNanos);
+            if (nowNanos >= endDueNanos(lookup)) {
                 end(key, lookup, results);
             } else if (nowNanos >= lookup.earlyResultNanos) {
                 report(key, lookup, results);
@@ -268,7 +271,7 @@ final class CacheLookup {
     }
 
     private void end(String key, Lookup lookup, List<Result> results) {
-        open.remove(key);
+        unfinished.remove(key);
         NodeId askedBy = lookup.askedBy;
         if (askedBy == null) {
             report(key, lookup, results);
@@ -285,27 +288,27 @@ final class CacheLookup {
         lookup.reported = true;
         lookup.earlyResultNanos = TreeProtocol.NEVER;
         if (lookup.nearest.isPresent()) {
-            lookup.target = null;
+            lookup.claimantSite = null;
         }
     }
 
-    private long dueNanos(Lookup lookup) {
+    private long endDueNanos(Lookup lookup) {
         boolean mayFindNearer = lookup.nearest.isPresent() && (lookup.reported || !overdue.isEmpty());
-        return lookup.awaited.isEmpty() && !mayFindNearer
+        return lookup.responseDeadlines.isEmpty() && !mayFindNearer
                 ? Long.MIN_VALUE
-                : lookup.awaited.values().stream().reduce(lookup.chooseHolderNanos, Math::min);
+                : lookup.responseDeadlines.values().stream().reduce(lookup.chooseHolderNanos, Math::min);
     }
 
     long nextWakeNanos(long nowNanos) {
         long next = TreeProtocol.NEVER;
-        for (Lookup lookup : open.values()) {
-            next = Math.min(next, Math.min(dueNanos(lookup), lookup.earlyResultNanos));
+        for (Lookup lookup : unfinished.values()) {
+            next = Math.min(next, Math.min(endDueNanos(lookup), lookup.earlyResultNanos));
         }
         return Math.max(nowNanos, next);
     }
 
     /** Whether this node has reported itself as a holder. */
-    boolean isKeptHere(String key) {
+    boolean isSelfHolder(String key) {
         return holdersOf(key).anyMatch(holder -> holder.via() == null);
     }
 

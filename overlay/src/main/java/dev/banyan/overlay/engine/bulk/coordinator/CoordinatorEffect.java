@@ -80,30 +80,30 @@ public sealed interface CoordinatorEffect {
     }
 
     /** Passes each stripe's parent to {@code TransferCore#planned}; empty where the plan names none. */
-    record Planned(TransferId id, List<Optional<NodeId>> parents) implements CoordinatorEffect {
-        public Planned {
+    record SetPlannedParents(TransferId id, List<Optional<NodeId>> parents) implements CoordinatorEffect {
+        public SetPlannedParents {
             parents = List.copyOf(parents);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.planned(this);
+            visitor.setPlannedParents(this);
         }
     }
 
     /** Sets the rate at which this node may send the transfer, summed over all its links; 0 for no limit. */
-    record Limited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
+    record SetSendLimit(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.limited(this);
+            visitor.setSendLimit(this);
         }
     }
 
-    /** Passes a changed cross-site limit to {@link TransferCore#crossSiteLimited}. */
-    record CrossSiteLimited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
+    /** Passes a changed cross-site limit to {@link TransferCore#setCrossSiteLimit}. */
+    record SetCrossSiteLimit(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.crossSiteLimited(this);
+            visitor.setCrossSiteLimit(this);
         }
     }
 
@@ -116,10 +116,10 @@ public sealed interface CoordinatorEffect {
     }
 
     /** Passes the source's signature to the shell for verification. The transfer has already started on this node. */
-    record Signed(TransferId id, TransferSignature signature) implements CoordinatorEffect {
+    record VerifySignature(TransferId id, TransferSignature signature) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.signed(this);
+            visitor.verifySignature(this);
         }
     }
 
@@ -158,26 +158,26 @@ public sealed interface CoordinatorEffect {
      *
      * @param unanswered the finished transfers whose sources did not acknowledge this node's result before the timeout
      */
-    record MayLeave(List<TransferId> unanswered) implements CoordinatorEffect {
-        public MayLeave {
+    record ReadyToLeave(List<TransferId> unanswered) implements CoordinatorEffect {
+        public ReadyToLeave {
             unanswered = List.copyOf(unanswered);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.mayLeave(this);
+            visitor.readyToLeave(this);
         }
     }
 
     /**
      * Grants this node a lease, the right to download content for the group, unless {@code mayDownloadParts} is false. The shell
      * downloads the content from the origin, unless the content is cached, and {@linkplain TransferCoordinator#send sends} the bytes to
-     * the group as they arrive. The shell reports progress with {@link TransferCoordinator#fetching}.
+     * the group as they arrive. The shell reports progress with {@link TransferCoordinator#downloadProgressed}.
      *
      * @param grant the epoch of the lease, for the transfer's header
      * @param mayDownloadParts present only for a bundle that no member has cached as a whole. True if no member has,
      *     claims or downloads any part. False denies the lease, so that the parts must be requested separately
-     * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#takeOver} if
+     * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#acceptLeaseOffer} if
      *     it obtains this many bytes from the origin within a second, and otherwise does nothing
      */
     record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts, long probeBytes)
@@ -190,14 +190,14 @@ public sealed interface CoordinatorEffect {
 
     /**
      * Searches this node's cache for content that a member needs. The shell responds with {@link
-     * TransferCoordinator#lookedUp}.
+     * TransferCoordinator#cacheSearched}.
      *
      * @param isAuthorized see {@link TransferCoordinator#authorize}
      */
-    record LookInStore(String key, boolean isAuthorized) implements CoordinatorEffect {
+    record SearchCache(String key, boolean isAuthorized) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.lookInStore(this);
+            visitor.searchCache(this);
         }
     }
 
@@ -214,24 +214,24 @@ public sealed interface CoordinatorEffect {
 
         void makePlan(MakePlan effect);
 
-        void planned(Planned effect);
+        void setPlannedParents(SetPlannedParents effect);
 
-        void limited(Limited effect);
+        void setSendLimit(SetSendLimit effect);
 
-        void crossSiteLimited(CrossSiteLimited effect);
+        void setCrossSiteLimit(SetCrossSiteLimit effect);
 
         void slotGranted(SlotGranted effect);
 
-        void signed(Signed effect);
+        void verifySignature(VerifySignature effect);
 
         void end(End effect);
 
         void resultsChanged(ResultsChanged effect);
 
-        void mayLeave(MayLeave effect);
+        void readyToLeave(ReadyToLeave effect);
 
         void fetchOrigin(FetchOrigin effect);
 
-        void lookInStore(LookInStore effect);
+        void searchCache(SearchCache effect);
     }
 }

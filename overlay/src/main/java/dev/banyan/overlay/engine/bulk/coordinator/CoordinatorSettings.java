@@ -57,10 +57,10 @@ public record CoordinatorSettings(
         // has died.
         Duration returnedKeep = bulk.positiveDuration("returned-keep", Duration.ofSeconds(5));
         if (returnedKeep.compareTo(progressInterval) <= 0) {
-            throw bulk.bad(
+            throw bulk.invalid(
                     "returned-keep",
-                    "must be above progress-interval (" + Durations.text(progressInterval) + "), was "
-                            + Durations.text(returnedKeep));
+                    "must be above progress-interval (" + Durations.format(progressInterval) + "), was "
+                            + Durations.format(returnedKeep));
         }
         return new CoordinatorSettings(
                 bulk.intBetween(1, 10_000, "max-transfers"),

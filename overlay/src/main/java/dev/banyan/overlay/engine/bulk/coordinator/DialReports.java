@@ -17,14 +17,14 @@ final class DialReports {
     private static final int PEERS_MAX = 32;
 
     private final Neighbourhood neighbourhood;
-    private final AccessReports access;
+    private final AccessReports accessReports;
 
     /** When each peer was last reported as unreachable, oldest first. */
     private final Map<NodeId, Long> reportedNanos = new LinkedHashMap<>();
 
-    DialReports(Neighbourhood neighbourhood, AccessReports access) {
+    DialReports(Neighbourhood neighbourhood, AccessReports accessReports) {
         this.neighbourhood = neighbourhood;
-        this.access = access;
+        this.accessReports = accessReports;
     }
 
     /**
@@ -32,10 +32,10 @@ final class DialReports {
      * has already reached the peer during this transfer. In that case the peer has probably died, and the root learns
      * of that anyway. Such a peer is reported only if dials keep failing.
      */
-    void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
+    void dialFailed(TransferRecord transfer, NodeId peer, long nowNanos) {
         int count = transfer.failedDials.merge(peer, 1, Integer::sum);
         if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
-            access.report(new TransferMessage.Reachability(
+            accessReports.report(new TransferMessage.Reachability(
                     neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
@@ -50,15 +50,15 @@ final class DialReports {
         return neighbourhood.peers().containsAll(transfer.reachedPeers);
     }
 
-    void succeeded(TransferRecord transfer, NodeId peer) {
+    void dialSucceeded(TransferRecord transfer, NodeId peer) {
         transfer.failedDials.remove(peer);
         if (reportedNanos.remove(peer) != null) {
-            access.report(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
+            accessReports.report(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
         }
     }
 
     List<NodeId> unreachablePeers(long nowNanos) {
-        reportedNanos.values().removeIf(nanos -> nowNanos - nanos >= FailedDials.KEEP.toNanos());
+        reportedNanos.values().removeIf(nanos -> nowNanos - nanos >= FailedDials.RETENTION.toNanos());
         return List.copyOf(reportedNanos.keySet());
     }
 }

@@ -22,16 +22,16 @@ import java.util.TreeSet;
 final class DisconnectedMembers {
     private final long timeoutNanos;
     /** The deadline of each member, in the order of disconnection. */
-    private final LinkedHashMap<NodeId, Long> untilNanos = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Long> deadlineNanos = new LinkedHashMap<>();
 
     /**
-     * The members that {@link #missed(NodeId, long)} has added, which are not in the roster. They share one deadline,
-     * {@link #missedUntilNanos}, which is recomputed whenever a member is added.
+     * The members that {@link #missedBySource(NodeId, long)} has added, which are not in the roster. They share one deadline,
+     * {@link #missedDeadlineNanos}, which is recomputed whenever a member is added.
      */
-    private final TreeSet<NodeId> missed = new TreeSet<>();
+    private final TreeSet<NodeId> missedBySource = new TreeSet<>();
 
-    private long missedUntilNanos;
-    private long grewNanos;
+    private long missedDeadlineNanos;
+    private long rosterGrewNanos;
 
     DisconnectedMembers(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
@@ -39,62 +39,62 @@ final class DisconnectedMembers {
 
     /**
      * Records that this node has become the root or that members have joined the roster. Other members may then still
-     * be reattaching, so the timeout of members that {@link #missed(NodeId, long)} adds later runs from this time.
+     * be reattaching, so the timeout of members that {@link #missedBySource(NodeId, long)} adds later runs from this time.
      */
     void rosterGrew(long nowNanos) {
-        grewNanos = nowNanos;
+        rosterGrewNanos = nowNanos;
     }
 
-    void lost(NodeId member, long nowNanos) {
+    void addDisconnected(NodeId member, long nowNanos) {
         remove(member);
-        untilNanos.put(member, nowNanos + timeoutNanos);
+        deadlineNanos.put(member, nowNanos + timeoutNanos);
     }
 
     /**
      * Adds a member that is not in the roster, and from which a transfer's source has had no report for {@code lost-patience}. The
      * member's timeout counts from the last call of {@link #rosterGrew}, so it may expire immediately.
      */
-    void missed(NodeId member, long nowNanos) {
-        if (!untilNanos.containsKey(member) && missed.add(member)) {
-            missedUntilNanos = Math.max(nowNanos, grewNanos + timeoutNanos);
+    void missedBySource(NodeId member, long nowNanos) {
+        if (!deadlineNanos.containsKey(member) && missedBySource.add(member)) {
+            missedDeadlineNanos = Math.max(nowNanos, rosterGrewNanos + timeoutNanos);
         }
     }
 
     /** Removes a member that has reattached or is known to have departed. */
     void remove(NodeId member) {
-        missed.remove(member);
-        untilNanos.remove(member);
+        missedBySource.remove(member);
+        deadlineNanos.remove(member);
     }
 
     boolean contains(NodeId member) {
-        return untilNanos.containsKey(member);
+        return deadlineNanos.containsKey(member);
     }
 
     boolean isEmpty() {
-        return untilNanos.isEmpty() && missed.isEmpty();
+        return deadlineNanos.isEmpty() && missedBySource.isEmpty();
     }
 
     /**
-     * Counts the disconnected members that are in the given roster, without those that {@link #missed(NodeId, long)}
+     * Counts the disconnected members that are in the given roster, without those that {@link #missedBySource(NodeId, long)}
      * has added.
      */
     int countAmong(Set<NodeId> roster) {
-        return (int) untilNanos.keySet().stream().filter(roster::contains).count();
+        return (int) deadlineNanos.keySet().stream().filter(roster::contains).count();
     }
 
     void clear() {
-        untilNanos.clear();
-        missed.clear();
+        deadlineNanos.clear();
+        missedBySource.clear();
     }
 
     /** Removes and returns the members whose timeout has expired. */
     List<NodeId> takeOverdue(long nowNanos) {
         List<NodeId> overdue = new ArrayList<>();
-        if (missedUntilNanos <= nowNanos) {
-            overdue.addAll(missed);
-            missed.clear();
+        if (missedDeadlineNanos <= nowNanos) {
+            overdue.addAll(missedBySource);
+            missedBySource.clear();
         }
-        Iterator<Map.Entry<NodeId, Long>> all = untilNanos.entrySet().iterator();
+        Iterator<Map.Entry<NodeId, Long>> all = deadlineNanos.entrySet().iterator();
         while (nextOverdueNanos() <= nowNanos) {
             overdue.add(all.next().getKey());
             all.remove();
@@ -103,9 +103,9 @@ final class DisconnectedMembers {
     }
 
     long nextOverdueNanos() {
-        long next = untilNanos.isEmpty()
+        long next = deadlineNanos.isEmpty()
                 ? TreeProtocol.NEVER
-                : untilNanos.values().iterator().next();
-        return missed.isEmpty() ? next : Math.min(next, missedUntilNanos);
+                : deadlineNanos.values().iterator().next();
+        return missedBySource.isEmpty() ? next : Math.min(next, missedDeadlineNanos);
     }
 }

@@ -11,27 +11,27 @@ import java.util.List;
  * the cluster bounds their number.
  */
 final class ExpectedMembers {
-    final long untilNanos;
+    final long deadlineNanos;
 
     private final GroupView view;
     private final List<NodeId> members;
 
-    ExpectedMembers(GroupView view, long untilNanos) {
+    ExpectedMembers(GroupView view, long deadlineNanos) {
         this.view = view;
-        this.untilNanos = untilNanos;
-        this.members = new ArrayList<>(view.recentMembers());
+        this.deadlineNanos = deadlineNanos;
+        this.members = new ArrayList<>(view.recentlyJoinedMembers());
     }
 
     /**
      * Returns whether the wait is over. It ends when every awaited member has appeared in the results or has departed,
-     * and at the latest at {@link #untilNanos}. At that deadline, each awaited member that has never been in the same
+     * and at the latest at {@link #deadlineNanos}. At that deadline, each awaited member that has never been in the same
      * tree as this node is recorded as gone. Any other awaited member is left out of the results. Such a member was in
      * the tree once, so its absence means that it was disconnected from the root before the transfer began.
      */
-    boolean settle(MemberResults results, long nowNanos) {
+    boolean tryFinishWaiting(MemberResults results, long nowNanos) {
         members.removeIf(
                 member -> results.knowsIncarnation(member) || view.presenceOf(member) == GroupView.Presence.DEPARTED);
-        if (nowNanos < untilNanos) {
+        if (nowNanos < deadlineNanos) {
             return members.isEmpty();
         }
         for (NodeId member : members) {

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 /** The tree root's record of the failed connection attempts (dials) that members have reported. Transfer plans avoid these connections. */
 final class FailedDials {
     /** How long a failed dial between two sites is remembered. The next transfer then tries the connection again. */
-    static final Duration KEEP = Duration.ofHours(1);
+    static final Duration RETENTION = Duration.ofHours(1);
 
     /**
      * How long a failed dial within one site is remembered. The time is shorter because the cause is more likely a
      * temporary outage than a firewall rule, unless the member is {@link #isolated}.
      */
-    private static final Duration KEEP_INSIDE_SITE = Duration.ofMinutes(10);
+    private static final Duration RETENTION_INSIDE_SITE = Duration.ofMinutes(10);
 
     /** The expiry time of each failure, by dialling member and then by peer, oldest first. */
     private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
@@ -36,7 +36,8 @@ final class FailedDials {
      * success that removes a recorded failure. The report is ignored if the peer is behind NAT in another site, because
      * such a dial is already presumed to fail.
      */
-    boolean reported(RosterMember member, RosterMember peer, boolean reachable, boolean isIsolated, long nowNanos) {
+    boolean recordOutcome(
+            RosterMember member, RosterMember peer, boolean reachable, boolean isIsolated, long nowNanos) {
         if (PairReachability.isHiddenByNat(member, peer)) {
             return false;
         }
@@ -44,7 +45,7 @@ final class FailedDials {
         boolean wasKnown = expiryByPeer.remove(peer.id()) != null;
         if (!reachable) {
             boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;
-            expiryByPeer.put(peer.id(), nowNanos + (mayBeOutage ? KEEP_INSIDE_SITE : KEEP).toNanos());
+            expiryByPeer.put(peer.id(), nowNanos + (mayBeOutage ? RETENTION_INSIDE_SITE : RETENTION).toNanos());
         }
         if (isIsolated) {
             isolated.add(member.id());
@@ -67,7 +68,7 @@ final class FailedDials {
     }
 
     /** Returns which pairs of the given members can connect, and forgets the dials from and to all others. */
-    PairReachability among(Map<NodeId, RosterMember> roster) {
+    PairReachability reachabilityAmong(Map<NodeId, RosterMember> roster) {
         retain(roster::containsKey);
         List<FailedDial> dials = new ArrayList<>();
         failures.forEach((member, expiryByPeer) ->

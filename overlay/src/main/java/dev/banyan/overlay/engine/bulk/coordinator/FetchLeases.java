@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * flooded. The root grants the lease to a member that has cached the content (a holder; see {@link CacheLookup}), or else to one
  * claimant. The leaseholder announces a transfer of the content (an offer), from which the other members receive it.
  *
- * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets the
+ * <p>An incomplete download that reports no progress for {@link #STALL_TIMEOUT} loses its lease. The next claimant gets the
  * lease and resumes from its own partial copy. A member that has lost its parent grants leases for its subtree, when
  * {@link LeaseAuthority} permits it. A leaseholder that is merely slow offers its lease to a recipient ({@link
- * Handovers}).
+ * LeaseHandovers}).
  *
  * <p>A lease to download a {@link Bundle} covers its parts, so it is granted only if no member has, claims or downloads any of
  * them. While that lease lasts, claims for a part wait.
@@ -41,15 +41,15 @@ final class FetchLeases {
      * hangs, because the root detects a dead member much sooner. It is long because members on a busy machine are
      * silent for seconds, and a second download would add to the load.
      */
-    static final Duration STALL = Duration.ofSeconds(6);
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(6);
     /**
      * If an offer of the content exists, a member sends a claim only after it has received no data for this long. The
-     * claim alone does not end the current lease: see {@link #STALL} and {@link #SLOW_OFFER_TIMEOUT}.
+     * claim alone does not end the current lease: see {@link #STALL_TIMEOUT} and {@link #SLOW_OFFER_TIMEOUT}.
      */
-    private static final Duration QUIET = Duration.ofSeconds(2);
+    private static final Duration CLAIM_DELAY = Duration.ofSeconds(2);
 
     /** The interval at which claims and progress reports are repeated. */
-    private static final Duration REPEAT = Duration.ofMillis(250);
+    private static final Duration REPEAT_INTERVAL = Duration.ofMillis(250);
     /**
      * How long a claimant must wait for a lease of its own if an existing offer is likely to deliver the content
      * ({@link #isOfferLikelyToDeliver}). The wait is long because slow links leave members without data for seconds, and the
@@ -57,8 +57,8 @@ final class FetchLeases {
      */
     private static final Duration SLOW_OFFER_TIMEOUT = Duration.ofSeconds(14);
     /**
-     * The timeout that replaces {@link #STALL} and {@link #SLOW_OFFER_TIMEOUT} while the root is short of CPU time, during a
-     * repair of the tree, and for {@link #STALL} after a repair. The root cannot wait for repairs to end, because some
+     * The timeout that replaces {@link #STALL_TIMEOUT} and {@link #SLOW_OFFER_TIMEOUT} while the root is short of CPU time, during a
+     * repair of the tree, and for {@link #STALL_TIMEOUT} after a repair. The root cannot wait for repairs to end, because some
      * part of a large tree is always being repaired.
      */
     private static final Duration EXTENDED_TIMEOUT = Duration.ofSeconds(20);
@@ -84,7 +84,7 @@ final class FetchLeases {
     private static final long NEVER_YET = Long.MIN_VALUE / 2;
 
     /** The demand of this node's clients for one key. */
-    private static final class Want {
+    private static final class LocalDemand {
         /** When the content last made progress; initially when the first client requested it. */
         long receivedNanos;
         /** When this node last sent a claim or a progress report. */
@@ -98,14 +98,14 @@ final class FetchLeases {
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
         boolean preloads;
         /** When this node was last busy with its own download, a patch, or a probe of the origin. */
-        long aliveNanos = NEVER_YET;
+        long ownActivityNanos = NEVER_YET;
         /** The earliest time to join another member's transfer. */
         long joinNanos = NEVER_YET;
 
         /** See {@link TransferCoordinator#authorize}. */
         Optional<Boolean> authorized = Optional.empty();
 
-        Want(long nowNanos) {
+        LocalDemand(long nowNanos) {
             receivedNanos = nowNanos;
         }
     }
@@ -130,7 +130,8 @@ final class FetchLeases {
      * @param holderLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
      *     on whose behalf that lease was granted
      */
-    private record Fetch(NodeId member, long grant, boolean whole, List<NodeId> holderLeases, long receivedNanos) {
+    private record LeasedDownload(
+            NodeId member, long grant, boolean whole, List<NodeId> holderLeases, long receivedNanos) {
         boolean haveHoldersFailed(NodeId claimant) {
             return holderLeases.size() >= (whole ? HOLDER_LEASES_PER_KEY_MAX : 1)
                     || Collections.frequency(holderLeases, claimant) >= HOLDER_LEASES_MAX;
@@ -141,17 +142,17 @@ final class FetchLeases {
 
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
-    private final Lifecycle lifecycle;
+    private final TransferLifecycle lifecycle;
     private final Planning planning;
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
     private final LeaseAuthority authority;
     private final GroupView group;
-    private final Handovers handovers;
+    private final LeaseHandovers handovers;
 
-    private final TreeMap<String, Want> wants = new TreeMap<>();
+    private final TreeMap<String, LocalDemand> wants = new TreeMap<>();
     private final TreeMap<String, Claim> claims = new TreeMap<>();
-    private final TreeMap<String, Fetch> fetches = new TreeMap<>();
+    private final TreeMap<String, LeasedDownload> fetches = new TreeMap<>();
     /** Maps the key of each part to the key of its leased bundle, for as long as {@link #fetches} has that bundle. */
     private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
 
@@ -161,11 +162,11 @@ final class FetchLeases {
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
             KnownTransfers transfers,
-            Lifecycle lifecycle,
+            TransferLifecycle lifecycle,
             Planning planning,
             MemberTracker roster,
             GroupView group,
-            Handovers handovers,
+            LeaseHandovers handovers,
             Consumer<CoordinatorEffect> effects) {
         this.group = group;
         this.handovers = handovers;
@@ -190,18 +191,18 @@ final class FetchLeases {
         registerWant(key, nowNanos).authorized = Optional.of(true);
     }
 
-    private Want registerWant(String key, long nowNanos) {
-        TransferRecord offer = transfers.fetched(key);
-        if (offer != null && !offer.isSource && offer.results.hasFailedHere()) {
+    private LocalDemand registerWant(String key, long nowNanos) {
+        TransferRecord offer = transfers.newestDownload(key);
+        if (offer != null && !offer.isSource && offer.results.hasFailedLocally()) {
             // This node has failed to store the content and now only relays it. Leave the transfer, so that the next
             // call of update() joins it again and retries.
-            lifecycle.release(offer);
+            lifecycle.leaveDownload(offer);
         }
-        return wants.computeIfAbsent(OriginFetch.requireKey(key), absent -> new Want(nowNanos));
+        return wants.computeIfAbsent(OriginFetch.requireKey(key), absent -> new LocalDemand(nowNanos));
     }
 
     void preload(String key, long nowNanos) {
-        Want want = registerWant(key, nowNanos);
+        LocalDemand want = registerWant(key, nowNanos);
         want.mayFetch = true;
         want.preloads = true;
     }
@@ -212,34 +213,34 @@ final class FetchLeases {
     }
 
     /** Reports to the root that this node has completed its download and now serves the content to the group. */
-    void fetched(String key, long nowNanos) {
-        Want want = wants.remove(key);
-        TransferRecord offer = transfers.fetched(key);
-        long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? grantOf(offer) : 0);
+    void downloadCompleted(String key, long nowNanos) {
+        LocalDemand want = wants.remove(key);
+        TransferRecord offer = transfers.newestDownload(key);
+        long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? epochOf(offer) : 0);
         if (grant > 0) {
-            handovers.downloading(key, grant, 0);
-            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
+            handovers.recordDownloadPosition(key, grant, 0);
+            onProgressReport(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
         }
     }
 
     /**
      * Gives back a lease that this node cannot use, unless a local client still wants the content. To return the lease,
      * this node reports the download as complete. The root treats a complete download without an offer as withdrawn,
-     * and so can grant another lease without waiting for {@link #STALL}.
+     * and so can grant another lease without waiting for {@link #STALL_TIMEOUT}.
      */
-    void declined(String key, long grant, long nowNanos) {
+    void returnLease(String key, long grant, long nowNanos) {
         if (!wants.containsKey(key)) {
-            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
+            onProgressReport(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
         }
     }
 
     /**
-     * Records that the content has made progress, which restarts the {@link #STALL} and {@link #QUIET} timeouts on this
+     * Records that the content has made progress, which restarts the {@link #STALL_TIMEOUT} and {@link #CLAIM_DELAY} timeouts on this
      * node. Called when data has arrived from the group or the origin server, and while this node's download is still
      * waiting for its first byte.
      */
     void progressSeen(String key, long nowNanos) {
-        Want want = wants.get(key);
+        LocalDemand want = wants.get(key);
         if (want != null) {
             want.receivedNanos = nowNanos;
         }
@@ -250,13 +251,13 @@ final class FetchLeases {
      *
      * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
      */
-    void alive(String key, long downloadedBytes, long nowNanos) {
-        Want want = wants.get(key);
+    void ownProgressSeen(String key, long downloadedBytes, long nowNanos) {
+        LocalDemand want = wants.get(key);
         if (want != null) {
             want.receivedNanos = nowNanos;
-            want.aliveNanos = nowNanos;
+            want.ownActivityNanos = nowNanos;
             if (downloadedBytes > 0 && want.grant > 0) {
-                handovers.downloading(key, want.grant, downloadedBytes);
+                handovers.recordDownloadPosition(key, want.grant, downloadedBytes);
             }
         }
     }
@@ -266,25 +267,26 @@ final class FetchLeases {
         cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
         claims.values().removeIf(claim -> isStale(claim, nowNanos));
-        if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
+        if (nowNanos - sweptNanos >= REPEAT_INTERVAL.toNanos()) {
             sweptNanos = nowNanos;
             fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= RETENTION.toNanos());
             bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
         }
     }
 
-    private void update(String key, Want want, long nowNanos) {
-        TransferRecord offer = transfers.fetched(key);
+    private void update(String key, LocalDemand want, long nowNanos) {
+        TransferRecord offer = transfers.newestDownload(key);
         boolean isOwn = offer != null && offer.isSource;
         if (want.grant > 0 && !isOwn && isStalled(want, nowNanos)) {
             // Give up a lease that has made no progress and has no offer.
             want.lastGrant = want.grant;
             want.grant = 0;
         }
-        if (want.grant > 0 && (offer == null || isOwn || grantOf(offer) < want.grant)) {
-            if (!isStalled(want, nowNanos) && isDue(want, nowNanos)) {
+        if (want.grant > 0 && (offer == null || isOwn || epochOf(offer) < want.grant)) {
+            if (!isStalled(want, nowNanos) && isRepeatDue(want, nowNanos)) {
                 want.sentNanos = nowNanos;
-                progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
+                onProgressReport(
+                        new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
             }
             return;
         }
@@ -292,17 +294,17 @@ final class FetchLeases {
             // Delay joining the new transfer: its first recipient relays all stripes, and this node has proved to be
             // slow.
             want.receivedNanos = nowNanos;
-            want.joinNanos = nowNanos + QUIET.toNanos();
+            want.joinNanos = nowNanos + CLAIM_DELAY.toNanos();
         }
         want.grant = 0;
         if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
             want.receivedNanos = nowNanos;
             lifecycle.joinDownload(offer);
-            planning.taken(offer, nowNanos);
+            planning.followAfterJoining(offer, nowNanos);
         }
-        if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
+        if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isRepeatDue(want, nowNanos)) {
             want.sentNanos = nowNanos;
-            long stalled = Math.max(want.lastGrant, offer == null ? 0 : grantOf(offer));
+            long stalled = Math.max(want.lastGrant, offer == null ? 0 : epochOf(offer));
             claimed(
                     new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads, want.authorized),
                     null,
@@ -310,44 +312,44 @@ final class FetchLeases {
         }
     }
 
-    private static boolean isStalled(Want want, long nowNanos) {
-        return nowNanos - want.receivedNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
+    private static boolean isStalled(LocalDemand want, long nowNanos) {
+        return nowNanos - want.receivedNanos >= (want.grant > 0 ? STALL_TIMEOUT : CLAIM_DELAY).toNanos();
     }
 
-    private static boolean isDue(Want want, long nowNanos) {
-        return nowNanos - want.sentNanos >= REPEAT.toNanos();
+    private static boolean isRepeatDue(LocalDemand want, long nowNanos) {
+        return nowNanos - want.sentNanos >= REPEAT_INTERVAL.toNanos();
     }
 
-    private static long grantOf(TransferRecord offer) {
+    private static long epochOf(TransferRecord offer) {
         return offer.header.kind().leaseEpoch();
     }
 
     /** Returns the highest lease epoch that this node knows for the key; 0 if there is none. */
     long lastGrant(String key) {
-        TransferRecord offer = transfers.fetched(key);
-        Fetch fetch = fetches.get(key);
-        return Math.max(offer == null ? 0 : grantOf(offer), fetch == null ? 0 : fetch.grant());
+        TransferRecord offer = transfers.newestDownload(key);
+        LeasedDownload fetch = fetches.get(key);
+        return Math.max(offer == null ? 0 : epochOf(offer), fetch == null ? 0 : fetch.grant());
     }
 
     long nextWakeNanos(long nowNanos) {
         long next = cacheLookup.nextWakeNanos(nowNanos);
-        for (Map.Entry<String, Want> entry : wants.entrySet()) {
-            Want want = entry.getValue();
+        for (Map.Entry<String, LocalDemand> entry : wants.entrySet()) {
+            LocalDemand want = entry.getValue();
             boolean stalled = isStalled(want, nowNanos);
             if (!want.mayFetch) {
                 continue;
             }
-            if (want.grant == 0 && !stalled && transfers.fetched(entry.getKey()) != null) {
-                next = Math.min(next, want.receivedNanos + QUIET.toNanos());
-            } else if (want.grant == 0 || !stalled || !isFetchedHere(entry.getKey())) {
-                next = Math.min(next, Math.max(nowNanos, want.sentNanos + REPEAT.toNanos()));
+            if (want.grant == 0 && !stalled && transfers.newestDownload(entry.getKey()) != null) {
+                next = Math.min(next, want.receivedNanos + CLAIM_DELAY.toNanos());
+            } else if (want.grant == 0 || !stalled || !isSourceOfOffer(entry.getKey())) {
+                next = Math.min(next, Math.max(nowNanos, want.sentNanos + REPEAT_INTERVAL.toNanos()));
             }
         }
         return next;
     }
 
-    private boolean isFetchedHere(String key) {
-        TransferRecord offer = transfers.fetched(key);
+    private boolean isSourceOfOffer(String key) {
+        TransferRecord offer = transfers.newestDownload(key);
         return offer != null && offer.isSource;
     }
 
@@ -387,23 +389,23 @@ final class FetchLeases {
      * of the tree, and while this node is short of CPU time.
      */
     private boolean hasTimedOut(long waitedNanos, Duration usual, long nowNanos) {
-        boolean isSettled = !neighbourhood.starved && nowNanos >= roster.repairedNanos() + STALL.toNanos();
+        boolean isSettled = !neighbourhood.starved && nowNanos >= roster.lastRepairNanos() + STALL_TIMEOUT.toNanos();
         return waitedNanos >= (isSettled ? usual : EXTENDED_TIMEOUT).toNanos();
     }
 
-    private boolean isSilent(Fetch fetch, long nowNanos) {
-        return hasTimedOut(nowNanos - fetch.receivedNanos(), STALL, nowNanos);
+    private boolean isSilent(LeasedDownload fetch, long nowNanos) {
+        return hasTimedOut(nowNanos - fetch.receivedNanos(), STALL_TIMEOUT, nowNanos);
     }
 
     /** Whether the claim has expired; a member that still waits would have repeated it. */
     private static boolean isStale(Claim claim, long nowNanos) {
-        return nowNanos - claim.receivedNanos() >= 3 * REPEAT.toNanos();
+        return nowNanos - claim.receivedNanos() >= 3 * REPEAT_INTERVAL.toNanos();
     }
 
-    /** Grants a lease, starts a cache lookup, or leaves the claim pending. {@code claimedNanos} is the age of the claim. */
-    private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+    /** Grants a lease, starts a cache lookup, or leaves the claim pending. {@code claimAgeNanos} is the age of the claim. */
+    private void decide(TransferMessage.ClaimFetch claim, long claimAgeNanos, long nowNanos) {
         String key = claim.key();
-        Fetch fetch = fetches.get(key);
+        LeasedDownload fetch = fetches.get(key);
         if (cacheLookup.isRunning(key)) {
             return;
         }
@@ -415,13 +417,13 @@ final class FetchLeases {
             grant(key, fetch.member(), fetch.grant(), List.of(), nowNanos);
             return;
         }
-        if (isSupplied(claim, claimedNanos, nowNanos)) {
+        if (canExpectContent(claim, claimAgeNanos, nowNanos)) {
             return;
         }
-        TransferRecord offer = transfers.fetched(key);
+        TransferRecord offer = transfers.newestDownload(key);
         boolean hasSource = offer != null && !roster.isEvicted(offer.header.source());
         if (hasSource || (fetch != null && fetch.haveHoldersFailed(claim.member()))) {
-            grant(key, claim.member(), nextGrant(claim), List.of(), nowNanos);
+            grant(key, claim.member(), nextEpoch(claim), List.of(), nowNanos);
             return;
         }
         roster.holders.forget(key);
@@ -429,26 +431,26 @@ final class FetchLeases {
         // merged. A
         // member of the other tree may then have the content although this node knows no offer, because this node
         // learns of new members before it learns of their offers.
-        boolean expectsHolder = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
+        boolean expectsHolder = transfers.mayHaveBeenOffered(key) || claimAgeNanos >= REPEAT_INTERVAL.toNanos();
         cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsHolder, nowNanos);
     }
 
     /** Whether the claimant can expect the content without a new lease. */
-    private boolean isSupplied(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+    private boolean canExpectContent(TransferMessage.ClaimFetch claim, long claimAgeNanos, long nowNanos) {
         String key = claim.key();
-        Fetch fetch = fetches.get(key);
-        boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
+        LeasedDownload fetch = fetches.get(key);
+        boolean isWithdrawn = fetch != null && fetch.whole() && transfers.newestDownload(key) == null;
         boolean isRunning =
                 fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
         return isRunning
                 || isInLeasedBundle(key, nowNanos)
                 || (isOfferLikelyToDeliver(key, claim, fetch, nowNanos)
-                        && !hasTimedOut(claimedNanos, SLOW_OFFER_TIMEOUT, nowNanos));
+                        && !hasTimedOut(claimAgeNanos, SLOW_OFFER_TIMEOUT, nowNanos));
     }
 
     private boolean isInLeasedBundle(String key, long nowNanos) {
         String bundle = bundleOfPart.get(key);
-        Fetch fetch = bundle == null ? null : fetches.get(bundle);
+        LeasedDownload fetch = bundle == null ? null : fetches.get(bundle);
         return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
     }
 
@@ -461,16 +463,17 @@ final class FetchLeases {
                         .noneMatch(part -> claims.containsKey(part)
                                 || fetches.containsKey(part)
                                 || bundleOfPart.containsKey(part));
-        long grant = nextGrant(claim);
+        long grant = nextEpoch(claim);
         if (mayDownload) {
-            fetches.put(key, new Fetch(claim.member(), grant, false, List.of(), nowNanos));
-            coverParts(key);
+            fetches.put(key, new LeasedDownload(claim.member(), grant, false, List.of(), nowNanos));
+            recordLeasedParts(key);
         }
         cacheLookup.ignoreLateHolders(key);
-        granted(new TransferMessage.FetchGranted(key, claim.member(), grant, Optional.of(mayDownload)), nowNanos);
+        onLeaseGranted(
+                new TransferMessage.FetchGranted(key, claim.member(), grant, Optional.of(mayDownload)), nowNanos);
     }
 
-    private void coverParts(String bundle) {
+    private void recordLeasedParts(String bundle) {
         transfers.markOffered(bundle);
         Bundle.partKeys(bundle).forEach(part -> bundleOfPart.put(part, bundle));
     }
@@ -479,7 +482,7 @@ final class FetchLeases {
      * Forwards the denial of a bundle's lease to all children, and applies it here. The root sees the claims of only
      * one claimant for a key, so it does not know which other members are waiting.
      */
-    private void denied(TransferMessage.FetchGranted denial) {
+    private void onBundleDenied(TransferMessage.FetchGranted denial) {
         claims.remove(denial.key());
         neighbourhood.children().forEach(child -> neighbourhood.send(child, denial));
         if (wants.containsKey(denial.key())) {
@@ -488,7 +491,7 @@ final class FetchLeases {
         }
     }
 
-    private long nextGrant(TransferMessage.ClaimFetch claim) {
+    private long nextEpoch(TransferMessage.ClaimFetch claim) {
         return Math.max(claim.stalledGrant(), lastGrant(claim.key())) + 1;
     }
 
@@ -498,16 +501,16 @@ final class FetchLeases {
         }
         String key = result.key();
         Claim claim = claims.get(key);
-        Fetch fetch = fetches.get(key);
+        LeasedDownload fetch = fetches.get(key);
         Optional<NodeId> holder = result.holder();
 
-        if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+        if (claim != null && !canExpectContent(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
             if (holder.isEmpty() && !mayDecide(key, claim.sinceNanos(), nowNanos)) {
                 // This node has lost the right to grant leases, because the tree split during the lookup. The claimant
                 // will repeat its claim, which starts another lookup.
                 return;
             }
-            if (holder.isEmpty() && Bundle.isKey(key)) {
+            if (holder.isEmpty() && Bundle.isBundleKey(key)) {
                 decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
                 return;
             }
@@ -518,7 +521,7 @@ final class FetchLeases {
                 // preload.
                 cacheLookup.ignoreLateHolders(key);
             }
-            grant(key, holder.orElse(claim.member()), nextGrant(claim.message()), holderLeases, nowNanos);
+            grant(key, holder.orElse(claim.member()), nextEpoch(claim.message()), holderLeases, nowNanos);
         } else if (holder.isPresent()
                 && fetch != null
                 && !fetch.whole()
@@ -528,7 +531,7 @@ final class FetchLeases {
         }
     }
 
-    private static List<NodeId> withHolderLease(@Nullable Fetch previous, NodeId claimant) {
+    private static List<NodeId> withHolderLease(@Nullable LeasedDownload previous, NodeId claimant) {
         List<NodeId> claimants = new ArrayList<>(previous == null ? List.of() : previous.holderLeases());
         claimants.add(claimant);
         return claimants;
@@ -539,22 +542,23 @@ final class FetchLeases {
      *
      * @param via the child that forwarded the report; null if the member is this node
      */
-    void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
+    void onHolderReport(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
         Site site = roster.siteOf(message.member());
-        if (cacheLookup.found(message, via, site, nowNanos) && !neighbourhood.hasParent()) {
+        if (cacheLookup.recordHolder(message, via, site, nowNanos) && !neighbourhood.hasParent()) {
             roster.holders.add(message.key(), site, message.member());
-            Optional.ofNullable(transfers.fetched(message.key())).ifPresent(offer -> offer.schedule.rosterChanged());
+            Optional.ofNullable(transfers.newestDownload(message.key()))
+                    .ifPresent(offer -> offer.schedule.rosterChanged());
         }
     }
 
     /** Whether an existing offer is likely to deliver the content to the claimant. */
     private boolean isOfferLikelyToDeliver(
-            String key, TransferMessage.ClaimFetch claim, @Nullable Fetch fetch, long nowNanos) {
-        TransferRecord offer = transfers.fetched(key);
+            String key, TransferMessage.ClaimFetch claim, @Nullable LeasedDownload fetch, long nowNanos) {
+        TransferRecord offer = transfers.newestDownload(key);
         if (offer == null) {
             return false;
         }
-        if (grantOf(offer) > claim.stalledGrant()) {
+        if (epochOf(offer) > claim.stalledGrant()) {
             return true;
         }
         boolean hasStalled = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
@@ -562,31 +566,31 @@ final class FetchLeases {
     }
 
     private void grant(String key, NodeId member, long grant, List<NodeId> holderLeases, long nowNanos) {
-        fetches.put(key, new Fetch(member, grant, false, holderLeases, nowNanos));
-        granted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
+        fetches.put(key, new LeasedDownload(member, grant, false, holderLeases, nowNanos));
+        onLeaseGranted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
 
     /**
      * Accepts a lease that is for this node, or forwards it toward the member to which it was granted. Also handles the
      * denial of a bundle's lease.
      */
-    void granted(TransferMessage.FetchGranted message, long nowNanos) {
+    void onLeaseGranted(TransferMessage.FetchGranted message, long nowNanos) {
         if (!message.mayDownloadParts().orElse(true)) {
-            denied(message);
+            onBundleDenied(message);
             return;
         }
         if (message.member().equals(neighbourhood.self)) {
-            Want want = wants.get(message.key());
+            LocalDemand want = wants.get(message.key());
             boolean isNewer = want != null && want.grant < message.grant();
             if (want != null && isNewer) {
                 want.grant = message.grant();
                 want.receivedNanos = nowNanos;
             }
-            if (isNewer || (want == null && cacheLookup.isKeptHere(message.key()))) {
+            if (isNewer || (want == null && cacheLookup.isSelfHolder(message.key()))) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         message.key(), message.grant(), message.mayDownloadParts(), 0));
             } else if (message.mayDownloadParts().isPresent()) {
-                declined(message.key(), message.grant(), nowNanos);
+                returnLease(message.key(), message.grant(), nowNanos);
             }
             return;
         }
@@ -603,16 +607,16 @@ final class FetchLeases {
      *
      * @param mayAscend false if the message came from the parent, so that the message cannot loop while the tree changes
      */
-    void offered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
-        Want want = wants.get(offer.key());
+    void onLeaseOffered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
+        LocalDemand want = wants.get(offer.key());
         Optional<NodeId> child = group.childTowards(offer.member());
         if (offer.member().equals(neighbourhood.self)) {
-            if (mayTakeOver(offer.key(), offer.grant())
+            if (mayAcceptOfferedLease(offer.key(), offer.grant())
                     && want != null
-                    && nowNanos - want.aliveNanos >= QUIET.toNanos()
+                    && nowNanos - want.ownActivityNanos >= CLAIM_DELAY.toNanos()
                     && handovers.admitOffer(offer, nowNanos)) {
                 // Rate-limit probes: any member can send offers, and each probe uses the client's credentials.
-                want.aliveNanos = nowNanos;
+                want.ownActivityNanos = nowNanos;
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
             }
@@ -627,30 +631,30 @@ final class FetchLeases {
      * Accepts an offered lease, unless the download has ended or changed hands. The root learns of the handover from the progress
      * reports.
      */
-    void takeOver(String key, long grant, long nowNanos) {
-        if (mayTakeOver(key, grant)) {
-            granted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);
+    void acceptOfferedLease(String key, long grant, long nowNanos) {
+        if (mayAcceptOfferedLease(key, grant)) {
+            onLeaseGranted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);
         }
     }
 
-    private boolean mayTakeOver(String key, long grant) {
-        Want want = wants.get(key);
-        return want != null && want.mayFetch && transfers.fetched(key) != null && lastGrant(key) == grant - 1;
+    private boolean mayAcceptOfferedLease(String key, long grant) {
+        LocalDemand want = wants.get(key);
+        return want != null && want.mayFetch && transfers.newestDownload(key) != null && lastGrant(key) == grant - 1;
     }
 
     /** Records the progress of a download and forwards the report toward the root. */
-    void progressed(TransferMessage.FetchProgressed message, long nowNanos) {
-        Fetch known = fetches.get(message.key());
+    void onProgressReport(TransferMessage.FetchProgressed message, long nowNanos) {
+        LeasedDownload known = fetches.get(message.key());
         boolean isNewest = known == null || message.grant() >= known.grant();
         if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
             List<NodeId> holderLeases = known == null ? List.of() : known.holderLeases();
             fetches.put(
                     message.key(),
-                    new Fetch(message.member(), message.grant(), message.whole(), holderLeases, nowNanos));
-            if (known == null && !message.whole() && Bundle.isKey(message.key())) {
+                    new LeasedDownload(message.member(), message.grant(), message.whole(), holderLeases, nowNanos));
+            if (known == null && !message.whole() && Bundle.isBundleKey(message.key())) {
                 // This node did not grant the bundle's lease, but may have replaced the root that did. Record the
                 // bundle's parts, so that claims for them wait here too.
-                coverParts(message.key());
+                recordLeasedParts(message.key());
             }
         }
         neighbourhood.sendToParent(message);

@@ -35,13 +35,13 @@ final class GracefulLeave {
         if (untilNanos == TreeProtocol.NEVER) {
             return;
         }
-        List<TransferId> unanswered = transfers.all().stream()
-                .filter(transfer -> transfer.results.awaitsAnswer())
+        List<TransferId> unanswered = transfers.allForUpdate().stream()
+                .filter(transfer -> transfer.results.awaitsLeaveAcknowledgement())
                 .map(transfer -> transfer.header.id())
                 .toList();
         if (unanswered.isEmpty() || nowNanos >= untilNanos) {
             untilNanos = TreeProtocol.NEVER;
-            effects.accept(new CoordinatorEffect.MayLeave(unanswered));
+            effects.accept(new CoordinatorEffect.ReadyToLeave(unanswered));
         }
     }
 

@@ -15,7 +15,7 @@ public interface GroupView {
      * Returns the number of this node's descendants in the tree that have lost their path to this node, but are still
      * listed in its subtree for a grace period.
      */
-    int missingCount();
+    int disconnectedDescendantCount();
 
     /**
      * Returns a member's site; empty if it is unknown. Members that run an earlier Banyan release report no site, so
@@ -28,7 +28,7 @@ public interface GroupView {
      * separate tree, which has yet to merge with this node's. They count as recent until the list has been unchanged
      * for 10 s.
      */
-    List<NodeId> recentMembers();
+    List<NodeId> recentlyJoinedMembers();
 
     Presence presenceOf(NodeId member);
 

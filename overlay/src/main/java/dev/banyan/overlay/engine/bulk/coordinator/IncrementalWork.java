@@ -39,13 +39,13 @@ final class IncrementalWork {
      * Queues an action for each item. Iteration starts when all earlier work is done, and the items must not change
      * from then on.
      */
-    <T> void forEach(Iterable<T> items, Consumer<T> action) {
+    <T> void enqueueForEach(Iterable<T> items, Consumer<T> action) {
         waiting.add(new Task<>(items, action));
     }
 
     /** Queues an action to run after all earlier work. */
-    void then(Runnable action) {
-        forEach(List.of(action), Runnable::run);
+    void enqueue(Runnable action) {
+        enqueueForEach(List.of(action), Runnable::run);
     }
 
     /**

@@ -5,23 +5,23 @@ final class InlineBudget {
     private static final long SPAN_NANOS = 1_000_000_000;
 
     private final long bytesPerSecond;
-    private long sinceNanos = Long.MIN_VALUE / 2;
-    private long taken;
+    private long secondStartNanos = Long.MIN_VALUE / 2;
+    private long usedBytes;
 
     InlineBudget(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 
     /** Charges the bytes to the current second if they fit its budget, and returns whether they did. */
-    boolean take(long nowNanos, int bytes) {
-        if (nowNanos - sinceNanos >= SPAN_NANOS) {
-            sinceNanos = nowNanos;
-            taken = 0;
+    boolean tryAcquire(long nowNanos, int bytes) {
+        if (nowNanos - secondStartNanos >= SPAN_NANOS) {
+            secondStartNanos = nowNanos;
+            usedBytes = 0;
         }
-        if (taken + bytes > bytesPerSecond) {
+        if (usedBytes + bytes > bytesPerSecond) {
             return false;
         }
-        taken += bytes;
+        usedBytes += bytes;
         return true;
     }
 }

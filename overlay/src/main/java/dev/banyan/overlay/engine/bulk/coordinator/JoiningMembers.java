@@ -35,7 +35,7 @@ final class JoiningMembers {
     /** For each transfer that found this node alone in its tree, the time until which it waits for other members. */
     private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
 
-    private List<NodeId> group = List.of();
+    private List<NodeId> groupMembers = List.of();
     private long rootUntilNanos;
     /** The first member that was found missing, cached so that most checks need no scan. */
     private @Nullable NodeId missing;
@@ -53,25 +53,25 @@ final class JoiningMembers {
     }
 
     /** Sets the members that the membership service lists, which may include dead ones. */
-    void group(List<NodeId> members) {
-        group = members;
+    void groupMembers(List<NodeId> members) {
+        groupMembers = members;
         missing = null;
     }
 
     /** Starts the wait of a node that has just become the root. */
-    void begin(long nowNanos) {
+    void becameRoot(long nowNanos) {
         rootUntilNanos = nowNanos + Math.min(timeoutNanos, NEW_ROOT_WAIT.toNanos());
     }
 
     /** Starts the wait for the recipients of a new transfer that lists its recipients by name. */
-    void named(TransferId id, long nowNanos) {
+    void startWaitForNamedRecipients(TransferId id, long nowNanos) {
         namedUntilNanos.put(id, nowNanos + Math.min(timeoutNanos, NAMED_RECIPIENTS_WAIT.toNanos()));
     }
 
     /** Returns whether a transfer still waits for one of the named members to attach. */
-    boolean isNamedAwaited(TransferId id, Collection<String> names, Set<NodeId> arrived, long nowNanos) {
+    boolean awaitsNamedRecipients(TransferId id, Collection<String> names, Set<NodeId> attached, long nowNanos) {
         boolean awaited = nowNanos < namedUntilNanos.getOrDefault(id, Long.MIN_VALUE)
-                && !arrived.stream()
+                && !attached.stream()
                         .map(NodeId::name)
                         .collect(Collectors.toCollection(TreeSet::new))
                         .containsAll(names);
@@ -84,16 +84,16 @@ final class JoiningMembers {
     /**
      * Whether a transfer must wait for members that have not attached yet. If this root is alone in its tree although
      * the group has other members, each transfer waits for at most {@code banyan.bulk.lost-patience}. Otherwise
-     * transfers wait only until the deadline that {@link #begin} has set.
+     * transfers wait only until the deadline that {@link #becameRoot} has set.
      *
-     * @param arrived members in the tree of this root
+     * @param attached members in the tree of this root
      */
-    boolean areAwaited(TransferId id, Set<NodeId> arrived, long nowNanos) {
-        if (arrived.size() == 1 && group.size() > 1) {
+    boolean awaitsMissingMembers(TransferId id, Set<NodeId> attached, long nowNanos) {
+        if (attached.size() == 1 && groupMembers.size() > 1) {
             return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + timeoutNanos);
         }
         aloneUntilNanos.remove(id);
-        boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(arrived);
+        boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(attached);
         hasDelayedTransfer |= awaited;
         return awaited;
     }
@@ -115,20 +115,20 @@ final class JoiningMembers {
      * member do not count as outside: the member that exited last, and entries for the root itself from before a
      * restart.
      */
-    boolean isMajority(NodeId root, Set<NodeId> arrived) {
-        long inside = group.stream().filter(arrived::contains).count();
-        long outside = group.stream()
-                .filter(member -> !arrived.contains(member) && !member.equals(lastExited))
+    boolean isMajority(NodeId root, Set<NodeId> attached) {
+        long inside = groupMembers.stream().filter(attached::contains).count();
+        long outside = groupMembers.stream()
+                .filter(member -> !attached.contains(member) && !member.equals(lastExited))
                 .filter(member -> !member.name().equals(root.name()))
                 .count();
         return outside == 0 || inside > outside;
     }
 
-    private boolean isAnyMissing(Set<NodeId> arrived) {
-        if (missing == null || arrived.contains(missing)) {
+    private boolean isAnyMissing(Set<NodeId> attached) {
+        if (missing == null || attached.contains(missing)) {
             missing = null;
-            for (NodeId member : group) {
-                if (!arrived.contains(member)) {
+            for (NodeId member : groupMembers) {
+                if (!attached.contains(member)) {
                     missing = member;
                     break;
                 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownTransfers {
     /** A node tracks every announced download, even if it does not receive the content. */
-    private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
+    private static final Quota DOWNLOAD_QUOTA = new Quota(256, "the limit for downloads");
 
     /**
-     * The minimum time before {@link #takeChanged} returns the same unfinished transfer again, per {@link #MEMBERS_PER_PAUSE} members of
+     * The minimum time before {@link #takeChangedResults} returns the same unfinished transfer again, per {@link #MEMBERS_PER_PAUSE} members of
      * the transfer.
      */
     private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
@@ -40,7 +40,7 @@ final class KnownTransfers {
 
     /**
      * A timestamp above this value, about 1,000 years after 1970, can only come from a faulty clock. It is not recorded
-     * in {@link #forgottenMillis}, because it could make this node refuse all later piped input with a name in the same
+     * in {@link #newestForgottenMillis}, because it could make this node refuse all later piped input with a name in the same
      * hash bucket.
      */
     private static final long TIMESTAMP_MILLIS_MAX = 365_000L * 24 * 60 * 60 * 1000;
@@ -51,7 +51,7 @@ final class KnownTransfers {
      */
     record Quota(int max, String name) {}
 
-    private final Quota sends;
+    private final Quota sendQuota;
 
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -61,13 +61,13 @@ final class KnownTransfers {
 
     private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
     private final LinkedHashMap<TransferId, EndedTransfer> ended = new LinkedHashMap<>();
-    private final TreeSet<TransferId> changed = new TreeSet<>();
+    private final TreeSet<TransferId> withChangedResults = new TreeSet<>();
 
     /** A Bloom filter, with one hash function, of the keys of all downloads that were ever announced here. */
     private final BitSet offeredKeys = new BitSet();
 
     /** The highest timestamp of the files that were evicted from {@link #ended}, by the hash bucket of their name. */
-    private final TreeMap<Integer, Long> forgottenMillis = new TreeMap<>();
+    private final TreeMap<Integer, Long> newestForgottenMillis = new TreeMap<>();
 
     /** An ended transfer, with its header if it was a single file with a timestamp. */
     private record EndedTransfer(
@@ -76,16 +76,16 @@ final class KnownTransfers {
     KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
-        this.sends = new Quota(settings.transfersMax(), "banyan.bulk.max-transfers");
+        this.sendQuota = new Quota(settings.transfersMax(), "banyan.bulk.max-transfers");
     }
 
     /** Returns the record of an active transfer; null if the transfer is unknown or has ended. */
     @Nullable
     TransferRecord get(TransferId id) {
-        return dirty(active.get(id));
+        return markedDirty(active.get(id));
     }
 
-    private static @Nullable TransferRecord dirty(@Nullable TransferRecord transfer) {
+    private static @Nullable TransferRecord markedDirty(@Nullable TransferRecord transfer) {
         if (transfer != null) {
             transfer.markDirty();
         }
@@ -94,11 +94,11 @@ final class KnownTransfers {
 
     /**
      * Returns all records and marks them dirty, that is, {@linkplain #due due} for an update, because the caller may change them.
-     * {@link #get} and {@link #fetched} also mark the record that they return.
+     * {@link #get} and {@link #newestDownload} also mark the record that they return.
      */
-    Collection<TransferRecord> all() {
+    Collection<TransferRecord> allForUpdate() {
         markAllDirty();
-        return view();
+        return readOnlyView();
     }
 
     void markAllDirty() {
@@ -120,7 +120,7 @@ final class KnownTransfers {
     }
 
     /** Returns all records, for a caller that only reads or ends them. */
-    Collection<TransferRecord> view() {
+    Collection<TransferRecord> readOnlyView() {
         return Collections.unmodifiableCollection(active.values());
     }
 
@@ -130,7 +130,7 @@ final class KnownTransfers {
      * and allows the given transfer to continue for those recipients.
      */
     @Nullable
-    TransferRecord newerThan(TransferHeader header) {
+    TransferRecord findSuperseding(TransferHeader header) {
         return active.values().stream()
                 .filter(transfer -> transfer.header.supersedes(header))
                 .filter(transfer -> !(transfer.sparesEarlier && transfer.header.omitsRecipientsOf(header)))
@@ -140,14 +140,14 @@ final class KnownTransfers {
 
     /** Returns the newest download with this cache key; null if there is none. */
     @Nullable
-    TransferRecord fetched(String key) {
+    TransferRecord newestDownload(String key) {
         TransferRecord newest = null;
         for (TransferRecord transfer : byKey.getOrDefault(key, List.of())) {
             if (newest == null || transfer.header.supersedes(newest.header)) {
                 newest = transfer;
             }
         }
-        return dirty(newest);
+        return markedDirty(newest);
     }
 
     /** Whether a download with this key may have been announced since this node joined; false positives are possible. */
@@ -166,15 +166,15 @@ final class KnownTransfers {
     }
 
     List<Quota> quotas() {
-        return List.of(sends, DOWNLOADS);
+        return List.of(sendQuota, DOWNLOAD_QUOTA);
     }
 
     Quota quotaOf(TransferHeader header) {
-        return header.isOpen() ? DOWNLOADS : sends;
+        return header.isOpen() ? DOWNLOAD_QUOTA : sendQuota;
     }
 
     int count(Quota quota) {
-        return quota.equals(DOWNLOADS) ? downloads.size() : active.size() - downloads.size();
+        return quota.equals(DOWNLOAD_QUOTA) ? downloads.size() : active.size() - downloads.size();
     }
 
     /**
@@ -182,8 +182,8 @@ final class KnownTransfers {
      * ordered by their timestamps, so that all sources agree on the order. Downloads are ordered by their arrival at
      * this node, so that a new download is not ended before its recipients have joined it.
      */
-    List<TransferRecord> inWithdrawalOrder(Quota quota) {
-        return quota.equals(DOWNLOADS)
+    List<TransferRecord> oldestFirst(Quota quota) {
+        return quota.equals(DOWNLOAD_QUOTA)
                 ? List.copyOf(downloads.values())
                 : active.values().stream()
                         .filter(transfer -> !transfer.header.isOpen())
@@ -196,11 +196,11 @@ final class KnownTransfers {
      * The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of
      * the quota, so that other transfers cannot lock them out.
      */
-    Optional<String> noRoom(TransferHeader header) {
+    Optional<String> quotaRejection(TransferHeader header) {
         Quota quota = quotaOf(header);
         int known = count(quota);
         Predicate<TransferHeader> isUrgent =
-                other -> other.weight() > 1 && quotaOf(other).equals(quota);
+                other -> other.bandwidthWeight() > 1 && quotaOf(other).equals(quota);
         return known < quota.max()
                         || (isUrgent.test(header)
                                 && active.values().stream()
@@ -213,7 +213,8 @@ final class KnownTransfers {
 
     TransferRecord add(TransferHeader header, TransferLimit limit) {
         TransferId id = header.id();
-        TransferRecord transfer = new TransferRecord(neighbourhood, header, limit, settings, () -> changed.add(id));
+        TransferRecord transfer =
+                new TransferRecord(neighbourhood, header, limit, settings, () -> withChangedResults.add(id));
         active.put(id, transfer);
         header.kind().cacheKey().ifPresent(key -> {
             downloads.put(id, transfer);
@@ -243,7 +244,7 @@ final class KnownTransfers {
             ended.remove(oldest.message().id());
             oldest.file()
                     .filter(header -> header.kind().sentMillis() <= TIMESTAMP_MILLIS_MAX)
-                    .ifPresent(header -> forgottenMillis.merge(
+                    .ifPresent(header -> newestForgottenMillis.merge(
                             bucketOf(header), header.kind().sentMillis(), Math::max));
         }
         TransferRecord download = downloads.remove(message.id());
@@ -272,7 +273,7 @@ final class KnownTransfers {
         }
         return ended.values().stream()
                 .flatMap(past -> past.file().stream())
-                .filter(other -> other.competesWith(own) && other.follows(own))
+                .filter(other -> other.competesWith(own) && other.wasSentAfter(own))
                 .findFirst();
     }
 
@@ -280,7 +281,8 @@ final class KnownTransfers {
     boolean mayHaveForgottenLaterThan(TransferHeader own) {
         return !own.kind().announcesLength()
                 && own.stamp().isKnown()
-                && forgottenMillis.getOrDefault(bucketOf(own), 0L) >= own.kind().sentMillis();
+                && newestForgottenMillis.getOrDefault(bucketOf(own), 0L)
+                        >= own.kind().sentMillis();
     }
 
     private static int bucketOf(TransferHeader header) {
@@ -306,12 +308,12 @@ final class KnownTransfers {
      * returned. The caller builds an outcome for each, which takes time in proportion to the number of members. An
      * unfinished transfer with many members is therefore returned less often.
      */
-    List<TransferId> takeChanged(long nowNanos) {
-        if (changed.isEmpty()) {
+    List<TransferId> takeChangedResults(long nowNanos) {
+        if (withChangedResults.isEmpty()) {
             return List.of();
         }
         List<TransferId> ids = new ArrayList<>();
-        for (TransferId id : changed) {
+        for (TransferId id : withChangedResults) {
             TransferRecord transfer = active.get(id);
             if (transfer == null || transfer.results.isComplete()) {
                 ids.add(id);
@@ -321,14 +323,14 @@ final class KnownTransfers {
                         nowNanos + transfer.results.memberCount() / MEMBERS_PER_PAUSE * OUTCOME_PAUSE.toNanos();
             }
         }
-        ids.forEach(changed::remove);
+        ids.forEach(withChangedResults::remove);
         return ids;
     }
 
-    /** When {@link #takeChanged} will return a transfer that it has held back, or {@link TreeProtocol#NEVER}. */
+    /** When {@link #takeChangedResults} will return a transfer that it has held back, or {@link TreeProtocol#NEVER}. */
     long nextChangedNanos() {
         long next = TreeProtocol.NEVER;
-        for (TransferId id : changed) {
+        for (TransferId id : withChangedResults) {
             TransferRecord transfer = active.get(id);
             next = transfer == null ? next : Math.min(next, transfer.outcomeDueNanos);
         }

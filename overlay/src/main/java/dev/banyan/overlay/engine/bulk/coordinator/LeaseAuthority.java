@@ -17,13 +17,13 @@ final class LeaseAuthority {
      * The minimum time without a parent before a node grants leases. Within this time, most such nodes find another
      * parent, and a node that has become the root receives the progress reports of running downloads.
      */
-    private static final Duration WITHOUT_PARENT = Duration.ofSeconds(2);
+    private static final Duration PARENTLESS_TIME_MIN = Duration.ofSeconds(2);
 
     /**
      * The factor by which the wait for a split to end grows if this node is short of CPU time, because trees then take
      * longer to merge.
      */
-    private static final int STARVED_FACTOR = 2;
+    private static final int CPU_STARVED_FACTOR = 2;
 
     private final Neighbourhood neighbourhood;
     private final MemberTracker roster;
@@ -31,7 +31,7 @@ final class LeaseAuthority {
 
     private long parentlessSinceNanos = TreeProtocol.NEVER;
     /**
-     * Until when {@link #STARVED_FACTOR} applies. This time extends beyond the end of a shortage of CPU time, because
+     * Until when {@link #CPU_STARVED_FACTOR} applies. This time extends beyond the end of a shortage of CPU time, because
      * shortages are intermittent.
      */
     private long extendedUntilNanos = Long.MIN_VALUE;
@@ -48,7 +48,7 @@ final class LeaseAuthority {
         parentlessSinceNanos =
                 neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);
         if (neighbourhood.starved) {
-            extendedUntilNanos = nowNanos + STARVED_FACTOR * timeoutNanos;
+            extendedUntilNanos = nowNanos + CPU_STARVED_FACTOR * timeoutNanos;
         }
     }
 
@@ -60,10 +60,10 @@ final class LeaseAuthority {
      *     to end. That is safe because the other half has no majority and grants no lease until its own wait has ended.
      */
     boolean mayDecide(boolean isNewContent, long claimedSinceNanos, long nowNanos) {
-        if (nowNanos - WITHOUT_PARENT.toNanos() < parentlessSinceNanos) {
+        if (nowNanos - PARENTLESS_TIME_MIN.toNanos() < parentlessSinceNanos) {
             return false;
         }
-        long waitNanos = nowNanos < extendedUntilNanos ? STARVED_FACTOR * timeoutNanos : timeoutNanos;
+        long waitNanos = nowNanos < extendedUntilNanos ? CPU_STARVED_FACTOR * timeoutNanos : timeoutNanos;
         if (nowNanos - parentlessSinceNanos < waitNanos && !roster.hasMajorityAttached()) {
             return false;
         }

@@ -29,60 +29,60 @@ final class LeaveAcknowledgements {
      */
     private record PendingLeave(NodeId member, TreeSet<NodeId> waiters) {}
 
-    private final TreeMap<String, PendingLeave> unanswered = new TreeMap<>();
-    private final TreeMap<String, NodeId> arrived = new TreeMap<>();
+    private final TreeMap<String, PendingLeave> pending = new TreeMap<>();
+    private final TreeMap<String, NodeId> acknowledgedBySource = new TreeMap<>();
 
-    void requested(NodeId member, NodeId waiter) {
-        PendingLeave known = unanswered.get(member.name());
+    void addWaiter(NodeId member, NodeId waiter) {
+        PendingLeave known = pending.get(member.name());
         if (known == null || !known.member().equals(member)) {
             known = new PendingLeave(member, new TreeSet<>());
-            unanswered.put(member.name(), known);
+            pending.put(member.name(), known);
         }
         known.waiters().add(waiter);
     }
 
     /** Records that the source has acknowledged the member's result. */
-    void arrived(NodeId member) {
-        arrived.put(member.name(), member);
+    void acknowledgedBySource(NodeId member) {
+        acknowledgedBySource.put(member.name(), member);
     }
 
     /** Stops acknowledging to a lost neighbour. Leaving members behind it resend their entries on their new path. */
-    void lose(NodeId neighbour) {
-        unanswered.values().removeIf(leave -> {
+    void neighbourLost(NodeId neighbour) {
+        pending.values().removeIf(leave -> {
             leave.waiters().remove(neighbour);
             return leave.waiters().isEmpty();
         });
     }
 
-    boolean isUnanswered(NodeId member) {
-        PendingLeave leave = unanswered.get(member.name());
+    boolean awaitsAcknowledgement(NodeId member) {
+        PendingLeave leave = pending.get(member.name());
         return leave != null && leave.member().equals(member);
     }
 
     /**
      * Removes and returns the acknowledgements that can be sent. Call repeatedly until the result is empty.
      *
-     * @param all whether this node acknowledges all entries itself, because it is the source or the source is gone
+     * @param acknowledgesAll whether this node acknowledges all entries itself, because it is the source or the source is gone
      * @param atMost the maximum number of entries for each neighbour
      * @return the entries to echo, by waiting node
      */
-    SortedMap<NodeId, List<ResultEntry>> takeAnswers(boolean all, int atMost) {
+    SortedMap<NodeId, List<ResultEntry>> takeAcknowledgements(boolean acknowledgesAll, int atMost) {
         SortedMap<NodeId, List<ResultEntry>> answers = new TreeMap<>();
-        unanswered.values().removeIf(leave -> {
+        pending.values().removeIf(leave -> {
             NodeId member = leave.member();
-            if (!all && !member.equals(arrived.get(member.name()))) {
+            if (!acknowledgesAll && !member.equals(acknowledgedBySource.get(member.name()))) {
                 return false;
             }
             leave.waiters().removeIf(waiting -> {
                 List<ResultEntry> toOne = answers.computeIfAbsent(waiting, to -> new ArrayList<>());
-                return toOne.size() < atMost && toOne.add(of(member));
+                return toOne.size() < atMost && toOne.add(leftEntryOf(member));
             });
             return leave.waiters().isEmpty();
         });
         return answers;
     }
 
-    static ResultEntry of(NodeId member) {
+    static ResultEntry leftEntryOf(NodeId member) {
         return new ResultEntry(member, 0, new MemberState.Left());
     }
 }

@@ -34,7 +34,7 @@ final class LinkTimeout {
 
     private final long fileBytes;
     private final Set<NodeId> linked = new TreeSet<>();
-    private boolean wasLinked;
+    private boolean hasEverHadLink;
     private long waitedNanos;
     private long updatedNanos;
 
@@ -44,7 +44,7 @@ final class LinkTimeout {
 
     void linkOpened(NodeId peer) {
         linked.add(peer);
-        wasLinked = true;
+        hasEverHadLink = true;
     }
 
     void linkClosed(NodeId peer) {
@@ -56,7 +56,7 @@ final class LinkTimeout {
     }
 
     /** Whether the entry is a newer report from a member that this timeout has marked as failed. */
-    static boolean isRecovery(ResultEntry entry, ResultEntry before) {
+    static boolean supersedesTimeoutFailure(ResultEntry entry, ResultEntry before) {
         return entry.version() > before.version() && before.state().equals(FAILED);
     }
 
@@ -65,12 +65,12 @@ final class LinkTimeout {
      * whether the timeout has expired.
      *
      * @param isWaiting whether the source has the whole file and is waiting for the results of recipients
-     * @param isUnderWay whether a peer is an unfinished recipient. Links to other peers are ignored, because they can
+     * @param isUnfinishedRecipient whether a peer is an unfinished recipient. Links to other peers are ignored, because they can
      *     stay open after a dry run or a failure
      */
-    boolean advance(long nowNanos, boolean isWaiting, Predicate<NodeId> isUnderWay) {
+    boolean advance(long nowNanos, boolean isWaiting, Predicate<NodeId> isUnfinishedRecipient) {
         long elapsedNanos = Math.max(0, Math.min(GAP_MAX.toNanos(), nowNanos - updatedNanos));
-        waitedNanos = isWaiting && linked.stream().noneMatch(isUnderWay) ? waitedNanos + elapsedNanos : 0;
+        waitedNanos = isWaiting && linked.stream().noneMatch(isUnfinishedRecipient) ? waitedNanos + elapsedNanos : 0;
         updatedNanos = nowNanos;
         return waitedNanos >= TIMEOUT.toNanos();
     }
@@ -91,7 +91,7 @@ final class LinkTimeout {
                 .toList();
         // Relays that are not recipients do not report that they are cut off. A transfer that has never had a link or
         // any progress therefore also counts as evidence, unless its announcement carried the content.
-        boolean neverStarted = !wasLinked
+        boolean neverStarted = !hasEverHadLink
                 && outcome.verifiedCount() == 0
                 && outcome.unverified().stream()
                         .noneMatch(

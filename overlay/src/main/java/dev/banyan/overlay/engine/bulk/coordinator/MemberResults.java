@@ -32,18 +32,18 @@ import org.jspecify.annotations.Nullable;
 final class MemberResults {
     private final NodeId source;
     private final int membersMax;
-    private long returnedKeepNanos;
-    private long unlistedKeepNanos;
-    private final TreeMap<String, Known> members = new TreeMap<>();
+    private long evictedReportTtlNanos;
+    private long unlistedReportTtlNanos;
+    private final TreeMap<String, MemberEntries> members = new TreeMap<>();
     /**
      * For each member that reports although it was evicted from the roster or has no roster entry: the time until which
      * its last report determines its state.
      */
-    private final TreeMap<String, Long> reportedUntil = new TreeMap<>();
+    private final TreeMap<String, Long> reportExpiries = new TreeMap<>();
 
     private final TreeSet<String> unsent = new TreeSet<>();
-    private int open;
-    /** A lower bound of the times in {@link #reportedUntil}. */
+    private int unsettled;
+    /** A lower bound of the times in {@link #reportExpiries}. */
     private long nextExpiryNanos = TreeProtocol.NEVER;
 
     /** Whether the table has an entry for every recipient in the roster. */
@@ -51,11 +51,11 @@ final class MemberResults {
 
     private boolean coverageUnsent;
     private boolean settledUnsent;
-    private boolean refusalPending;
-    private boolean refused;
+    private boolean overflowWarningPending;
+    private boolean hasOverflowed;
 
     /** One incarnation of a member, with its latest own report and its roster entry. */
-    private static final class Known {
+    private static final class MemberEntries {
         final NodeId node;
 
         @Nullable
@@ -64,17 +64,17 @@ final class MemberResults {
         @Nullable
         ResultEntry rosterEntry;
 
-        boolean open;
+        boolean unsettled;
         /** When the member's state last changed, or {@link MemberResults#takeSilent} last returned the member. */
         long receivedNanos;
 
-        Known(NodeId node) {
+        MemberEntries(NodeId node) {
             this.node = node;
         }
 
         boolean merge(ResultEntry entry) {
             ResultEntry before = entry.ownReport() ? report : rosterEntry;
-            if (before != null && !entry.supersedes(before) && !LinkTimeout.isRecovery(entry, before)) {
+            if (before != null && !entry.supersedes(before) && !LinkTimeout.supersedesTimeoutFailure(entry, before)) {
                 return false;
             }
             if (entry.ownReport()) {
@@ -132,20 +132,20 @@ final class MemberResults {
     /**
      * Creates an empty table.
      *
-     * @param returnedKeepNanos how long a report that arrives after the member's eviction determines its state
-     * @param unlistedKeepNanos the same for the report of a member without a roster entry; 0 for no limit
+     * @param evictedReportTtlNanos how long a report that arrives after the member's eviction determines its state
+     * @param unlistedReportTtlNanos the same for the report of a member without a roster entry; 0 for no limit
      */
-    MemberResults(NodeId source, int membersMax, long returnedKeepNanos, long unlistedKeepNanos) {
+    MemberResults(NodeId source, int membersMax, long evictedReportTtlNanos, long unlistedReportTtlNanos) {
         this.source = source;
         this.membersMax = membersMax;
-        this.returnedKeepNanos = returnedKeepNanos;
-        this.unlistedKeepNanos = unlistedKeepNanos;
+        this.evictedReportTtlNanos = evictedReportTtlNanos;
+        this.unlistedReportTtlNanos = unlistedReportTtlNanos;
     }
 
     /** Extends the time for which a report determines a member's state, because members now report less often. */
-    void extendKeep(long nanos) {
-        returnedKeepNanos += nanos;
-        unlistedKeepNanos += unlistedKeepNanos > 0 ? nanos : 0;
+    void extendReportTtl(long nanos) {
+        evictedReportTtlNanos += nanos;
+        unlistedReportTtlNanos += unlistedReportTtlNanos > 0 ? nanos : 0;
     }
 
     /** Merges an entry, and returns whether it changed the known state. */
@@ -154,10 +154,10 @@ final class MemberResults {
         if (name.equals(source.name())) {
             return false;
         }
-        Known known = members.get(name);
+        MemberEntries known = members.get(name);
         if (known == null && members.size() >= membersMax) {
-            refusalPending |= !refused;
-            refused = true;
+            overflowWarningPending |= !hasOverflowed;
+            hasOverflowed = true;
             return false;
         }
         int incarnationOrder = known == null ? 1 : entry.node().compareTo(known.node);
@@ -165,43 +165,44 @@ final class MemberResults {
             return false;
         }
         if (known == null || incarnationOrder > 0) {
-            open -= known != null && known.open ? 1 : 0;
-            known = new Known(entry.node());
+            unsettled -= known != null && known.unsettled ? 1 : 0;
+            known = new MemberEntries(entry.node());
             members.put(name, known);
-            reportedUntil.remove(name);
+            reportExpiries.remove(name);
         }
         if (!known.merge(entry)) {
             return false;
         }
         known.receivedNanos = nowNanos;
-        long keepNanos = known.isEvicted() ? returnedKeepNanos : known.rosterEntry == null ? unlistedKeepNanos : 0;
+        long keepNanos =
+                known.isEvicted() ? evictedReportTtlNanos : known.rosterEntry == null ? unlistedReportTtlNanos : 0;
         if (!entry.ownReport()) {
-            reportedUntil.remove(name);
+            reportExpiries.remove(name);
         } else if (!entry.state().isSettled() && keepNanos > 0) {
             trustReportUntil(name, nowNanos + keepNanos);
         }
-        updateOpenCount(name, known);
+        updateUnsettledCount(name, known);
         unsent.add(name);
-        settledUnsent |= !known.open;
+        settledUnsent |= !known.unsettled;
         return true;
     }
 
-    private void updateOpenCount(String name, Known known) {
-        boolean isOpen = !effectiveEntry(name, known).state().isSettled();
-        if (isOpen != known.open) {
-            known.open = isOpen;
-            open += isOpen ? 1 : -1;
+    private void updateUnsettledCount(String name, MemberEntries known) {
+        boolean isUnsettled = !effectiveEntry(name, known).state().isSettled();
+        if (isUnsettled != known.unsettled) {
+            known.unsettled = isUnsettled;
+            unsettled += isUnsettled ? 1 : -1;
         }
     }
 
-    private ResultEntry effectiveEntry(String name, Known known) {
+    private ResultEntry effectiveEntry(String name, MemberEntries known) {
         MemberState defaultState =
-                rosterCovered && unlistedKeepNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
-        return known.effectiveEntry(reportedUntil.containsKey(name), defaultState);
+                rosterCovered && unlistedReportTtlNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
+        return known.effectiveEntry(reportExpiries.containsKey(name), defaultState);
     }
 
-    boolean hasEndedAt(NodeId member) {
-        Known known = members.get(member.name());
+    boolean hasFinalReport(NodeId member) {
+        MemberEntries known = members.get(member.name());
         return known != null
                 && known.node.equals(member)
                 && known.report != null
@@ -217,17 +218,19 @@ final class MemberResults {
         if (nowNanos < nextExpiryNanos) {
             return false;
         }
-        List<String> expired = reportedUntil.entrySet().stream()
+        List<String> expired = reportExpiries.entrySet().stream()
                 .filter(reported -> nowNanos >= reported.getValue())
                 .map(Map.Entry::getKey)
                 .toList();
-        expired.forEach(reportedUntil::remove);
-        nextExpiryNanos =
-                reportedUntil.values().stream().mapToLong(Long::longValue).min().orElse(TreeProtocol.NEVER);
+        expired.forEach(reportExpiries::remove);
+        nextExpiryNanos = reportExpiries.values().stream()
+                .mapToLong(Long::longValue)
+                .min()
+                .orElse(TreeProtocol.NEVER);
         for (String name : expired) {
-            Known known = members.get(name);
+            MemberEntries known = members.get(name);
             if (known != null) {
-                updateOpenCount(name, known);
+                updateUnsettledCount(name, known);
             }
         }
         return !expired.isEmpty();
@@ -239,37 +242,37 @@ final class MemberResults {
      * from a pipe or an origin server has read all of it. A member that counts as gone may have returned in the
      * meantime, but sent no reports because the source had no new data for it.
      */
-    void awaitReturned(long nowNanos) {
+    void resumeWaitingForGone(long nowNanos) {
         members.forEach((name, known) -> {
             boolean hasLeft = known.rosterEntry != null && known.rosterEntry.state() instanceof MemberState.Left;
             boolean isUnderWay = known.report != null && !known.report.state().isFinal();
-            if (!known.open && isUnderWay && !hasLeft) {
-                trustReportUntil(name, nowNanos + returnedKeepNanos);
-                updateOpenCount(name, known);
+            if (!known.unsettled && isUnderWay && !hasLeft) {
+                trustReportUntil(name, nowNanos + evictedReportTtlNanos);
+                updateUnsettledCount(name, known);
             }
         });
     }
 
     private void trustReportUntil(String name, long untilNanos) {
-        reportedUntil.put(name, untilNanos);
+        reportExpiries.put(name, untilNanos);
         nextExpiryNanos = Math.min(nextExpiryNanos, untilNanos);
     }
 
     /** Records that the table has an entry for every recipient in the roster. Returns false if that was already known. */
-    boolean coverRoster() {
+    boolean markRosterCovered() {
         if (rosterCovered) {
             return false;
         }
         rosterCovered = true;
         coverageUnsent = true;
-        members.forEach(this::updateOpenCount);
+        members.forEach(this::updateUnsettledCount);
         return true;
     }
 
     /** Returns the members without a settled result. */
-    List<NodeId> open() {
+    List<NodeId> unsettled() {
         return members.values().stream()
-                .filter(known -> known.open)
+                .filter(known -> known.unsettled)
                 .map(known -> known.node)
                 .toList();
     }
@@ -282,8 +285,8 @@ final class MemberResults {
      */
     List<NodeId> takeSilent(long nowNanos, long silenceNanos, int atMost) {
         List<NodeId> silent = new ArrayList<>();
-        for (Known known : members.values()) {
-            if (known.open && nowNanos - known.receivedNanos >= silenceNanos && silent.size() < atMost) {
+        for (MemberEntries known : members.values()) {
+            if (known.unsettled && nowNanos - known.receivedNanos >= silenceNanos && silent.size() < atMost) {
                 known.receivedNanos = nowNanos;
                 silent.add(known.node);
             }
@@ -298,7 +301,7 @@ final class MemberResults {
 
     /** Whether this incarnation of the member, or a later one, is among the results. */
     boolean knowsIncarnation(NodeId member) {
-        Known known = members.get(member.name());
+        MemberEntries known = members.get(member.name());
         return known != null && known.node.compareTo(member) >= 0;
     }
 
@@ -306,12 +309,12 @@ final class MemberResults {
         return members.size();
     }
 
-    boolean hasOpen() {
-        return open > 0;
+    boolean hasUnsettled() {
+        return unsettled > 0;
     }
 
     /** Returns the verified bytes of each member that is receiving the file or has it, and has not departed. */
-    SortedMap<NodeId, Long> heldBytes(long fileBytes) {
+    SortedMap<NodeId, Long> verifiedBytesByMember(long fileBytes) {
         SortedMap<NodeId, Long> held = new TreeMap<>();
         members.forEach((name, known) -> {
             MemberState state = effectiveEntry(name, known).state();
@@ -326,7 +329,7 @@ final class MemberResults {
 
     /** Whether the table has an entry for every recipient in the roster, and every member has a settled result. */
     boolean isComplete() {
-        return rosterCovered && open == 0;
+        return rosterCovered && unsettled == 0;
     }
 
     /** Marks all entries as unsent, because the path to the source now leads through another neighbour. */
@@ -349,7 +352,7 @@ final class MemberResults {
         List<ResultEntry> entries = new ArrayList<>();
         int room = entriesMax;
         while (!unsent.isEmpty()) {
-            Known known = members.get(unsent.first());
+            MemberEntries known = members.get(unsent.first());
             List<ResultEntry> more = known == null ? List.of() : known.entries();
             for (ResultEntry entry : more) {
                 room -= entry.sizeUnits();
@@ -366,9 +369,9 @@ final class MemberResults {
     }
 
     /** Returns true once, after the size limit has first rejected a member. */
-    boolean takeRefusal() {
-        boolean wasPending = refusalPending;
-        refusalPending = false;
+    boolean takeOverflowWarning() {
+        boolean wasPending = overflowWarningPending;
+        overflowWarningPending = false;
         return wasPending;
     }
 

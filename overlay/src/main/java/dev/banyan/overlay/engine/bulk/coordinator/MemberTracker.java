@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class MemberTracker {
     final CacheHolders holders = new CacheHolders();
 
-    private RosterMember here;
+    private RosterMember ownEntry;
     private final GroupView view;
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
-    final JoiningMembers arrivals;
+    final JoiningMembers joiningMembers;
     private final FailedDials failedDials = new FailedDials();
     private final IncrementalWork work = new IncrementalWork();
     private long nowNanos;
@@ -51,19 +51,19 @@ final class MemberTracker {
     /** Whether {@link #members} includes all members that the tree knew when this node became its root. */
     private boolean rosterLoaded;
     /** When a member last reattached to this root on another path. */
-    private long repairedNanos = Long.MIN_VALUE;
+    private long lastRepairNanos = Long.MIN_VALUE;
 
     MemberTracker(Member self, CoordinatorSettings settings, KnownTransfers transfers, GroupView view) {
         this.view = view;
-        this.here = new RosterMember(self, Optional.empty());
+        this.ownEntry = new RosterMember(self, Optional.empty());
         this.settings = settings;
         this.transfers = transfers;
         this.lost = new DisconnectedMembers(settings.lostPatience().toNanos());
-        this.arrivals = new JoiningMembers(settings.lostPatience());
+        this.joiningMembers = new JoiningMembers(settings.lostPatience());
     }
 
     /** Whether this node is the root and has finished loading the roster. */
-    boolean isWhole() {
+    boolean isRootWithRoster() {
         return rosterLoaded;
     }
 
@@ -86,20 +86,20 @@ final class MemberTracker {
     }
 
     void siteChanged(Site site) {
-        here = here.in(site);
+        ownEntry = ownEntry.withSite(site);
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
-            work.then(() -> {
-                all.computeIfPresent(here.id(), (node, known) -> known.in(site));
-                changed(all);
+            work.enqueue(() -> {
+                all.computeIfPresent(ownEntry.id(), (node, known) -> known.withSite(site));
+                propagateRosterChange(all);
             });
         }
     }
 
     /** Queues a member's route to be sent again, if this node is the root and the plan is sent as routes. */
     void resendRoute(TransferRecord transfer, NodeId member) {
-        if (transfer.routes.newest != null && members != null && members.containsKey(member)) {
-            transfer.routes.wanted.add(member);
+        if (transfer.routes.newestPlan != null && members != null && members.containsKey(member)) {
+            transfer.routes.membersToResend.add(member);
             transfer.markDirty();
         }
     }
@@ -115,7 +115,7 @@ final class MemberTracker {
         return all == null || plan == null || member == null
                 ? Optional.empty()
                 : Optional.of(
-                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other))
+                        Route.of(plan, member, transfer.selectionTest().test(node), other -> !all.containsKey(other))
                                 .withPullPeers(plan, member.site(), transfer.header));
     }
 
@@ -124,14 +124,14 @@ final class MemberTracker {
      * These are the recipients, the source, the {@link CacheHolders} and the {@link ExtraRelays}.
      */
     @Nullable
-    SortedMap<NodeId, RosterMember> recipientsOf(TransferRecord transfer) {
+    SortedMap<NodeId, RosterMember> membersToPlan(TransferRecord transfer) {
         SortedMap<NodeId, RosterMember> all = members();
         if (all == null || transfer.header.isForAll()) {
             return all;
         }
         NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
         recipients.keySet().removeIf(member -> !transfer.involves(member));
-        holders.addTo(recipients, transfer, all);
+        holders.addHoldersTo(recipients, transfer, all);
         ExtraRelays.addTo(recipients, transfer.header.source(), all, transfer.plan);
         return recipients;
     }
@@ -140,12 +140,12 @@ final class MemberTracker {
     void joined(TransferRecord transfer, List<NodeId> recipients) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
-            work.forEach(recipients, member -> {
+            work.enqueueForEach(recipients, member -> {
                 if (all.containsKey(member)) {
                     writeEntry(transfer, member, new MemberState.Waiting());
                 }
             });
-            work.then(() -> {
+            work.enqueue(() -> {
                 transfer.schedule.rosterChanged();
                 transfer.markDirty();
             });
@@ -167,7 +167,7 @@ final class MemberTracker {
     /** Whether this node is a root whose tree has a majority of the group; see {@link JoiningMembers#isMajority}. */
     boolean hasMajorityAttached() {
         NavigableMap<NodeId, RosterMember> all = members;
-        return all != null && arrivals.isMajority(here.id(), all.keySet());
+        return all != null && joiningMembers.isMajority(ownEntry.id(), all.keySet());
     }
 
     /** The number of members in the roster, including this node; 0 if it is not the root. */
@@ -177,7 +177,7 @@ final class MemberTracker {
 
     /** The number of members in the roster that have lost their path to this root, but may still be running. */
     int disconnectedCount() {
-        return members == null ? 0 : view.missingCount() + lost.countAmong(members.keySet());
+        return members == null ? 0 : view.disconnectedDescendantCount() + lost.countAmong(members.keySet());
     }
 
     /**
@@ -185,8 +185,8 @@ final class MemberTracker {
      * disconnected, and otherwise the time at which a member last reattached. It is {@link Long#MIN_VALUE} if no member
      * has ever had to reattach.
      */
-    long repairedNanos() {
-        return lost.isEmpty() ? repairedNanos : nowNanos;
+    long lastRepairNanos() {
+        return lost.isEmpty() ? lastRepairNanos : nowNanos;
     }
 
     /**
@@ -198,35 +198,35 @@ final class MemberTracker {
         NavigableMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
         if (known == null) {
             members = all;
-            all.put(here.id(), here);
-            work.then(() -> {
-                arrivals.begin(nowNanos);
+            all.put(ownEntry.id(), ownEntry);
+            work.enqueue(() -> {
+                joiningMembers.becameRoot(nowNanos);
                 lost.rosterGrew(nowNanos);
             });
         }
-        work.forEach(attached, member -> addMember(member, all));
+        work.enqueueForEach(attached, member -> addMember(member, all));
         if (known == null) {
-            transfers.all().forEach(transfer -> startTimeoutsForAbsent(all, transfer));
+            transfers.allForUpdate().forEach(transfer -> startTimeoutsForAbsent(all, transfer));
         }
-        work.then(() -> {
+        work.enqueue(() -> {
             rosterLoaded = true;
-            changed(all);
+            propagateRosterChange(all);
         });
     }
 
     private void addMember(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member.id());
         if (before != null) {
-            repairedNanos = nowNanos;
+            lastRepairNanos = nowNanos;
         } else {
             lost.rosterGrew(nowNanos);
         }
         if (before != null || all.size() < settings.membersMax()) {
-            all.put(member.id(), before == null ? member : member.with(before.access()));
+            all.put(member.id(), before == null ? member : member.withAccess(before.access()));
         }
         lost.remove(member.id());
         writeEntry(member.id(), new MemberState.Waiting());
-        transfers.all().forEach(transfer -> resendIfSelected(transfer, member.id()));
+        transfers.allForUpdate().forEach(transfer -> resendIfSelected(transfer, member.id()));
     }
 
     /**
@@ -234,7 +234,7 @@ final class MemberTracker {
      * route that it is a recipient, so it would not ask for a route that it has missed.
      */
     private void resendIfSelected(TransferRecord transfer, NodeId member) {
-        if (transfer.selected.contains(member.name())) {
+        if (transfer.selectedNames.contains(member.name())) {
             resendRoute(transfer, member);
         }
     }
@@ -244,9 +244,9 @@ final class MemberTracker {
      * They were lost with the previous root, so no other node would report them as gone.
      */
     private void startTimeoutsForAbsent(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
-        work.forEach(() -> transfer.results.open().iterator(), member -> {
+        work.enqueueForEach(() -> transfer.results.unsettled().iterator(), member -> {
             if (!all.containsKey(member)) {
-                lost.lost(member, nowNanos);
+                lost.addDisconnected(member, nowNanos);
             }
         });
     }
@@ -258,15 +258,15 @@ final class MemberTracker {
      *
      * @return whether this node is the root, and so has handled the query
      */
-    boolean missed(TransferRecord transfer, List<NodeId> silent) {
+    boolean checkSilentMembers(TransferRecord transfer, List<NodeId> silent) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return false;
         }
-        work.forEach(silent, member -> {
+        work.enqueueForEach(silent, member -> {
             if (!all.containsKey(member)) {
                 writeEntry(transfer, member, new MemberState.Waiting());
-                lost.missed(member, nowNanos);
+                lost.missedBySource(member, nowNanos);
             } else {
                 resendIfSelected(transfer, member);
             }
@@ -281,17 +281,17 @@ final class MemberTracker {
         }
         failedDials.forget(
                 detached.stream().map(TreeEvent.MemberDetached::member).collect(Collectors.toCollection(TreeSet::new)));
-        work.forEach(detached, member -> {
+        work.enqueueForEach(detached, member -> {
             if (member.departure() != TreeEvent.Departure.LOST) {
-                arrivals.exited(member.member());
+                joiningMembers.exited(member.member());
             }
             switch (member.departure()) {
-                case LOST -> lost.lost(member.member(), nowNanos);
+                case LOST -> lost.addDisconnected(member.member(), nowNanos);
                 case GONE -> evict(member.member(), new MemberState.Gone(), all);
                 case LEFT -> evict(member.member(), new MemberState.Left(), all);
             }
         });
-        work.then(() -> changed(all));
+        work.enqueue(() -> propagateRosterChange(all));
     }
 
     /**
@@ -306,26 +306,27 @@ final class MemberTracker {
         }
         List<NodeId> overdue = lost.takeOverdue(nowNanos);
         if (!overdue.isEmpty()) {
-            work.forEach(overdue, member -> evict(member, new MemberState.Gone(), all));
-            work.then(() -> changed(all));
+            work.enqueueForEach(overdue, member -> evict(member, new MemberState.Gone(), all));
+            work.enqueue(() -> propagateRosterChange(all));
         }
-        work.runTurn(1 + transfers.view().size()); // The cost of one action: it updates the roster and each transfer.
-        if (rosterLoaded && arrivals.nextWakeNanos() <= nowNanos) {
-            transfers.all().forEach(transfer -> cover(transfer, all));
-            arrivals.discardExpired(nowNanos);
+        work.runTurn(1
+                + transfers.readOnlyView().size()); // The cost of one action: it updates the roster and each transfer.
+        if (rosterLoaded && joiningMembers.nextWakeNanos() <= nowNanos) {
+            transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, all));
+            joiningMembers.discardExpired(nowNanos);
         }
     }
 
     long nextWakeNanos() {
-        return work.isDone() ? Math.min(lost.nextOverdueNanos(), arrivals.nextWakeNanos()) : nowNanos;
+        return work.isDone() ? Math.min(lost.nextOverdueNanos(), joiningMembers.nextWakeNanos()) : nowNanos;
     }
 
     /** Sets the list of all members of the group, including those that have not attached to the tree. */
     void group(List<NodeId> group) {
-        arrivals.group(group);
+        joiningMembers.groupMembers(group);
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null && rosterLoaded) {
-            work.then(() -> transfers.all().forEach(transfer -> cover(transfer, all)));
+            work.enqueue(() -> transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, all)));
         }
     }
 
@@ -333,7 +334,7 @@ final class MemberTracker {
         lost.remove(member);
         all.remove(member);
         writeEntry(member, state);
-        for (TransferRecord transfer : transfers.all()) {
+        for (TransferRecord transfer : transfers.allForUpdate()) {
             if (transfer.header.source().equals(member)) {
                 transfer.sourceLeft(nowNanos);
             }
@@ -341,7 +342,7 @@ final class MemberTracker {
     }
 
     private void writeEntry(NodeId member, MemberState state) {
-        transfers.all().forEach(transfer -> writeEntry(transfer, member, state));
+        transfers.allForUpdate().forEach(transfer -> writeEntry(transfer, member, state));
     }
 
     /**
@@ -356,11 +357,11 @@ final class MemberTracker {
         }
     }
 
-    private void changed(NavigableMap<NodeId, RosterMember> all) {
+    private void propagateRosterChange(NavigableMap<NodeId, RosterMember> all) {
         snapshot = null;
-        for (TransferRecord transfer : transfers.all()) {
+        for (TransferRecord transfer : transfers.allForUpdate()) {
             transfer.schedule.rosterChanged();
-            cover(transfer, all);
+            updateCoverage(transfer, all);
         }
     }
 
@@ -373,39 +374,42 @@ final class MemberTracker {
      * because a forming group briefly has several roots, and because the children of a failed root need time to find
      * the new root.
      */
-    private void cover(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
+    private void updateCoverage(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
         TransferId id = transfer.header.id();
-        boolean awaitsNamed = arrivals.isNamedAwaited(id, namedBy(transfer), all.keySet(), nowNanos);
-        if (!arrivals.areAwaited(id, all.keySet(), nowNanos) && !awaitsNamed && transfer.knowsRecipients()) {
-            transfer.results.coverRoster();
+        boolean awaitsNamed =
+                joiningMembers.awaitsNamedRecipients(id, recipientNames(transfer), all.keySet(), nowNanos);
+        if (!joiningMembers.awaitsMissingMembers(id, all.keySet(), nowNanos)
+                && !awaitsNamed
+                && transfer.knowsRecipients()) {
+            transfer.results.markRosterCovered();
         }
         NodeId source = transfer.header.source();
         if (transfer.header.kind().isRequestedCopy() && lost.contains(source)) {
             transfer.supplierDisconnected(nowNanos);
         } else {
-            transfer.noteSource(all.containsKey(source), nowNanos);
+            transfer.setSourceInGroup(all.containsKey(source), nowNanos);
         }
         transfer.markDirty();
     }
 
-    private static Collection<String> namedBy(TransferRecord transfer) {
+    private static Collection<String> recipientNames(TransferRecord transfer) {
         RecipientSet recipients = transfer.header.recipients();
-        return recipients.isSelection() ? transfer.selected : recipients.names();
+        return recipients.isSelection() ? transfer.selectedNames : recipients.names();
     }
 
     /** Discards the roster, because this node is no longer the root. */
-    void lose() {
+    void discardRoster() {
         members = null;
         snapshot = null;
         rosterLoaded = false;
         work.clear();
         lost.clear();
-        arrivals.clear();
-        transfers.all().forEach(transfer -> transfer.noteSource(true, nowNanos));
+        joiningMembers.clear();
+        transfers.allForUpdate().forEach(transfer -> transfer.setSourceInGroup(true, nowNanos));
     }
 
     /** On the root, adds the recipients of a new transfer to its results. */
-    void begun(TransferRecord transfer) {
+    void transferBegan(TransferRecord transfer) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             NodeId source = transfer.header.source();
@@ -415,12 +419,12 @@ final class MemberTracker {
                     transfer.header.kind().distribution().namesRecipients()
                             ? all
                             : all.subMap(source, true, source, true);
-            work.forEach(candidates.keySet(), member -> writeEntry(transfer, member, new MemberState.Waiting()));
-            work.then(() -> {
-                if (!transfer.header.recipients().areAll()) {
-                    arrivals.named(transfer.header.id(), nowNanos);
+            work.enqueueForEach(candidates.keySet(), member -> writeEntry(transfer, member, new MemberState.Waiting()));
+            work.enqueue(() -> {
+                if (!transfer.header.recipients().includesEveryone()) {
+                    joiningMembers.startWaitForNamedRecipients(transfer.header.id(), nowNanos);
                 }
-                cover(transfer, all);
+                updateCoverage(transfer, all);
             });
         }
     }
@@ -439,7 +443,7 @@ final class MemberTracker {
 
     /** Returns which pairs of members can connect. Call it only while {@link #members()} does not return null. */
     PairReachability reachability() {
-        return failedDials.among(Objects.requireNonNull(members()));
+        return failedDials.reachabilityAmong(Objects.requireNonNull(members()));
     }
 
     /** Records a member's report of whether it could connect to a peer, and returns whether this node is the root. */
@@ -449,9 +453,9 @@ final class MemberTracker {
         boolean isolated = report.isolated().orElse(false);
         if (member != null
                 && peer != null
-                && failedDials.reported(member, peer, report.reachable(), isolated, nowNanos)) {
-            for (TransferRecord transfer : transfers.all()) {
-                transfer.schedule.dialsChanged(nowNanos);
+                && failedDials.recordOutcome(member, peer, report.reachable(), isolated, nowNanos)) {
+            for (TransferRecord transfer : transfers.allForUpdate()) {
+                transfer.schedule.reachabilityChanged(nowNanos);
                 transfer.markDirty();
             }
         }
@@ -464,17 +468,17 @@ final class MemberTracker {
         if (all == null) {
             return false;
         }
-        work.then(() -> recordReport(member, rate, all));
+        work.enqueue(() -> recordReport(member, rate, all));
         return true;
     }
 
     private void recordReport(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member);
         if (before != null) {
-            all.put(member, before.with(rate));
+            all.put(member, before.withAccess(rate));
 
             snapshot = null;
-            transfers.all().forEach(transfer -> transfer.schedule.ratesChanged());
+            transfers.allForUpdate().forEach(transfer -> transfer.schedule.ratesChanged());
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 final class NeighbourMessages {
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
-    private final Lifecycle lifecycle;
+    private final TransferLifecycle lifecycle;
     private final Planning planning;
     private final RouteDistribution routes;
     private final AccessReports access;
@@ -20,7 +20,7 @@ final class NeighbourMessages {
     NeighbourMessages(
             Neighbourhood neighbourhood,
             KnownTransfers transfers,
-            Lifecycle lifecycle,
+            TransferLifecycle lifecycle,
             Planning planning,
             RouteDistribution routes,
             AccessReports access,
@@ -37,7 +37,7 @@ final class NeighbourMessages {
     }
 
     /** Handles a message, unless its sender is not a neighbour. */
-    void read(NodeId from, TransferMessage message, long nowNanos) {
+    void dispatch(NodeId from, TransferMessage message, long nowNanos) {
         LinkRole role = neighbourhood.role(from);
         if (role != null) {
             message.accept(new Dispatcher(from, role, nowNanos));
@@ -58,7 +58,7 @@ final class NeighbourMessages {
         @Override
         public void announce(TransferMessage.Announce message) {
             TransferId id = message.header().id();
-            TransferRecord newer = transfers.newerThan(message.header());
+            TransferRecord newer = transfers.findSuperseding(message.header());
             if (newer != null) {
                 newer.announce(from);
                 return;
@@ -81,7 +81,7 @@ final class NeighbourMessages {
             TransferRecord transfer = transfers.get(id);
             boolean wasKnown = transfer != null;
             if (transfer == null) {
-                lifecycle.withdrawFor(message.header(), sparesEarlier, nowNanos);
+                lifecycle.withdrawObsoletedBy(message.header(), sparesEarlier, nowNanos);
                 transfer = lifecycle.begin(
                         message.header(),
                         Optional.of(from),
@@ -111,11 +111,11 @@ final class NeighbourMessages {
             }
             TransferRecord transfer = transfers.get(header.id());
             if (transfer != null) {
-                return transfer.header.agreesWith(header)
+                return transfer.header.describesSameTransfer(header)
                         ? Optional.empty()
                         : Optional.of(" with a conflicting header");
             }
-            Optional<String> noRoom = transfers.noRoom(header);
+            Optional<String> noRoom = transfers.quotaRejection(header);
             if (noRoom.isPresent()) {
                 return Optional.of(": " + noRoom.get());
             }
@@ -136,7 +136,7 @@ final class NeighbourMessages {
         public void signed(TransferMessage.Signed message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && !transfer.isSource) {
-                lifecycle.signed(transfer, message.signature(), from);
+                lifecycle.addSignature(transfer, message.signature(), from);
             }
         }
 
@@ -163,7 +163,7 @@ final class NeighbourMessages {
         public void missed(TransferMessage.Missed message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
-                lifecycle.missed(transfer, message.members());
+                lifecycle.askRootAbout(transfer, message.members());
             }
         }
 
@@ -171,7 +171,7 @@ final class NeighbourMessages {
         public void plan(TransferMessage.Plan message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                planning.received(transfer, from, message, nowNanos)
+                planning.partReceived(transfer, from, message, nowNanos)
                         .ifPresent(reason -> lifecycle.refuse(message.id(), from + " sent an invalid plan: " + reason));
             }
         }
@@ -188,7 +188,7 @@ final class NeighbourMessages {
         public void routeWanted(TransferMessage.RouteWanted message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
-                routes.wanted(transfer, message.member());
+                routes.routeRequested(transfer, message.member());
             }
         }
 
@@ -198,7 +198,7 @@ final class NeighbourMessages {
             if (transfer != null
                     && role == LinkRole.CHILD
                     && transfer.header.recipients().isSelection()) {
-                lifecycle.named(transfer, message.names());
+                lifecycle.addRecipientNames(transfer, message.names());
             }
         }
 
@@ -224,7 +224,7 @@ final class NeighbourMessages {
         public void recipientsJoined(TransferMessage.RecipientsJoined message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD && transfer.header.isOpen()) {
-                lifecycle.joined(transfer, message.members());
+                lifecycle.onMembersJoined(transfer, message.members());
             }
         }
 
@@ -232,7 +232,7 @@ final class NeighbourMessages {
         public void recipientsLeft(TransferMessage.RecipientsLeft message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
-                lifecycle.left(transfer, message.members());
+                lifecycle.onMembersLeft(transfer, message.members());
             }
         }
 
@@ -246,50 +246,50 @@ final class NeighbourMessages {
         @Override
         public void fetchGranted(TransferMessage.FetchGranted message) {
             if (role == LinkRole.PARENT) {
-                leases.granted(message, nowNanos);
+                leases.onLeaseGranted(message, nowNanos);
             }
         }
 
         @Override
         public void fetchProgressed(TransferMessage.FetchProgressed message) {
             if (role == LinkRole.CHILD) {
-                leases.progressed(message, nowNanos);
+                leases.onProgressReport(message, nowNanos);
             }
         }
 
         @Override
         public void leaseOffered(TransferMessage.LeaseOffered message) {
-            leases.offered(message, role != LinkRole.PARENT, nowNanos);
+            leases.onLeaseOffered(message, role != LinkRole.PARENT, nowNanos);
         }
 
         @Override
         public void contentSought(TransferMessage.ContentSought message) {
-            leases.cacheLookup.sought(message, from, nowNanos);
+            leases.cacheLookup.onQuery(message, from, nowNanos);
         }
 
         @Override
         public void cachesSearched(TransferMessage.CachesSearched message) {
-            leases.cacheLookup.searched(message, from);
+            leases.cacheLookup.onFinalResponse(message, from);
         }
 
         @Override
         public void contentKept(TransferMessage.ContentKept message) {
             if (role == LinkRole.CHILD) {
-                leases.kept(message, from, nowNanos);
+                leases.onHolderReport(message, from, nowNanos);
             }
         }
 
         @Override
         public void slotWanted(TransferMessage.SlotWanted message) {
             if (role == LinkRole.CHILD) {
-                slots.wanted(message, nowNanos);
+                slots.bookOrForward(message, nowNanos);
             }
         }
 
         @Override
         public void slotGranted(TransferMessage.SlotGranted message) {
             if (role == LinkRole.PARENT) {
-                slots.granted(message);
+                slots.acceptOrForward(message);
             }
         }
 
@@ -322,7 +322,7 @@ final class NeighbourMessages {
         public void results(TransferMessage.Results message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                transfer.received(from, message, nowNanos);
+                transfer.resultsReceived(from, message, nowNanos);
             }
         }
     }

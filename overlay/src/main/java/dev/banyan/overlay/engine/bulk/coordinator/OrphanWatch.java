@@ -36,7 +36,7 @@ final class OrphanWatch {
     private final TransferHeader header;
     private final ResultReports results;
     private final long intervalNanos;
-    private final long keepNanos;
+    private final long orphanKeepNanos;
 
     /**
      * The recipients whose progress keeps the transfer alive: those that reported within {@code orphan-keep} after the
@@ -44,9 +44,9 @@ final class OrphanWatch {
      * could prolong the transfer forever. Once any recipient has the whole file, all recipients count. In a supply,
      * this set is never used.
      */
-    private final Set<NodeId> counted = new TreeSet<>();
+    private final Set<NodeId> countedRecipients = new TreeSet<>();
 
-    private final long admitsUntilNanos;
+    private final long countsNewRecipientsUntilNanos;
 
     private Optional<NodeId> standIn = Optional.empty();
     private long nextCheckNanos;
@@ -58,8 +58,8 @@ final class OrphanWatch {
         this.header = header;
         this.results = results;
         this.intervalNanos = settings.progressInterval().toNanos();
-        this.keepNanos = settings.orphanKeep().toNanos();
-        this.admitsUntilNanos = nowNanos + keepNanos;
+        this.orphanKeepNanos = settings.orphanKeep().toNanos();
+        this.countsNewRecipientsUntilNanos = nowNanos + orphanKeepNanos;
         this.nextCheckNanos = nowNanos;
         this.progressNanos = nowNanos;
     }
@@ -76,18 +76,18 @@ final class OrphanWatch {
             return;
         }
         nextCheckNanos = nowNanos + intervalNanos;
-        SortedMap<NodeId, Long> held = results.heldBytes();
+        SortedMap<NodeId, Long> held = results.verifiedBytesByMember();
         LongSummaryStatistics bytes =
                 held.values().stream().mapToLong(Long::longValue).summaryStatistics();
         // For a supply of which no recipient has a complete copy, only the recipient with the most bytes counts. If
         // that recipient is stuck, waiting for slower ones would only delay the switch to another holder.
         boolean replaceable = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
-        if (nowNanos < admitsUntilNanos) {
-            counted.addAll(held.keySet());
+        if (nowNanos < countsNewRecipientsUntilNanos) {
+            countedRecipients.addAll(held.keySet());
         }
         long progress = replaceable
                 ? bytes.getMax()
-                : counted.stream()
+                : countedRecipients.stream()
                         .mapToLong(member -> held.getOrDefault(member, 0L))
                         .sum();
         progress = bytes.getMax() == header.fileBytes() ? bytes.getSum() : progress;
@@ -99,7 +99,7 @@ final class OrphanWatch {
         if (!sourceGone || stalls == 0) {
             return;
         }
-        Optional<NodeId> next = held.size() > 1 ? choose(held, canRelay) : Optional.empty();
+        Optional<NodeId> next = held.size() > 1 ? chooseStandIn(held, canRelay) : Optional.empty();
         if (next.isPresent() && !next.equals(standIn)) {
             standIn = next;
             progressNanos = nowNanos;
@@ -114,7 +114,7 @@ final class OrphanWatch {
      * the whole file takes precedence because it opens no connections itself, so the other members connect to it only if the plan
      * makes it the source.
      */
-    private Optional<NodeId> choose(SortedMap<NodeId, Long> held, Predicate<NodeId> canRelay) {
+    private Optional<NodeId> chooseStandIn(SortedMap<NodeId, Long> held, Predicate<NodeId> canRelay) {
         Predicate<NodeId> isComplete = member -> held.getOrDefault(member, 0L) == header.fileBytes();
         return held.keySet().stream()
                 .filter(canRelay)
@@ -138,10 +138,10 @@ final class OrphanWatch {
      * no recipient has any content.
      */
     long activeUntilNanos() {
-        return results.hasOpen() && progressBytes > 0 ? progressNanos + keepNanos : Long.MIN_VALUE;
+        return results.hasUnsettled() && progressBytes > 0 ? progressNanos + orphanKeepNanos : Long.MIN_VALUE;
     }
 
     long nextWakeNanos() {
-        return results.hasOpen() ? nextCheckNanos : TreeProtocol.NEVER;
+        return results.hasUnsettled() ? nextCheckNanos : TreeProtocol.NEVER;
     }
 }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 final class PlanParts {
     final StripePlan.Version version;
     private final StripePlan.@Nullable Seat[] seats;
-    private int missing;
+    private int missingSeats;
     /** The number of stripes; 0 before the first part has arrived. */
     private int stripes;
 
     PlanParts(StripePlan.Version version, int seatCount) {
         this.version = version;
         this.seats = new StripePlan.Seat[seatCount];
-        this.missing = seatCount;
+        this.missingSeats = seatCount;
     }
 
     /**
@@ -27,7 +27,7 @@ final class PlanParts {
      * @return false if the part's first seat has already arrived, or the part disagrees with earlier parts on the
      *     number of seats or stripes
      */
-    boolean take(int first, int seatCount, List<StripePlan.Seat> part) {
+    boolean add(int first, int seatCount, List<StripePlan.Seat> part) {
         int partStripes = part.get(0).parents().size();
         if (seatCount != seats.length || seats[first] != null || (stripes != 0 && stripes != partStripes)) {
             return false;
@@ -35,7 +35,7 @@ final class PlanParts {
         stripes = partStripes;
         for (int i = 0; i < part.size(); i++) {
             if (seats[first + i] == null) {
-                missing--;
+                missingSeats--;
             }
             seats[first + i] = part.get(i);
         }
@@ -43,7 +43,7 @@ final class PlanParts {
     }
 
     boolean isComplete() {
-        return missing == 0;
+        return missingSeats == 0;
     }
 
     StripePlan plan() {

@@ -44,10 +44,10 @@ final class PlanSchedule {
     private long intervalNanos;
     private boolean rosterChanged = true;
     private boolean ratesChanged;
-    private boolean replaced;
+    private boolean planSuperseded;
 
-    private long checkedNanos = NEVER_YET;
-    private long plannedNanos = NEVER_YET;
+    private long lastCheckNanos = NEVER_YET;
+    private long lastPlanNanos = NEVER_YET;
     private long dialReportsAwaitedUntilNanos = NEVER_YET;
 
     /**
@@ -73,8 +73,8 @@ final class PlanSchedule {
      * member asks the current root for the part that concerns it. This node cannot supply the parts of a plan that it
      * did not make.
      */
-    void replaced() {
-        replaced = true;
+    void planSuperseded() {
+        planSuperseded = true;
         rosterChanged = true;
     }
 
@@ -83,7 +83,7 @@ final class PlanSchedule {
      * out at about the same time, so more reports usually follow. A plan made after the first report would use
      * connections that the later reports rule out.
      */
-    void dialsChanged(long nowNanos) {
+    void reachabilityChanged(long nowNanos) {
         if (!rosterChanged) {
             dialReportsAwaitedUntilNanos = nowNanos + configuredIntervalNanos / 2;
         }
@@ -94,7 +94,7 @@ final class PlanSchedule {
         ratesChanged = true;
     }
 
-    /** Tells the planner which members can connect. Call only right before {@link #begin}, when no job uses the planner. */
+    /** Tells the planner which members can connect. Call only right before {@link #startJob}, when no job uses the planner. */
     void reachability(PairReachability known) {
         planner.reachability(known);
     }
@@ -103,9 +103,9 @@ final class PlanSchedule {
         if (runningJob != null) {
             return TreeProtocol.NEVER;
         }
-        long roster =
-                Math.max(after(plannedNanos, intervalNanos), after(checkedNanos, intervalNanos / CHECKS_PER_INTERVAL));
-        long rates = after(checkedNanos, intervalNanos);
+        long roster = Math.max(
+                after(lastPlanNanos, intervalNanos), after(lastCheckNanos, intervalNanos / CHECKS_PER_INTERVAL));
+        long rates = after(lastCheckNanos, intervalNanos);
         long next = Math.min(
                 rosterChanged ? Math.max(roster, dialReportsAwaitedUntilNanos) : TreeProtocol.NEVER,
                 ratesChanged ? rates : TreeProtocol.NEVER);
@@ -117,24 +117,25 @@ final class PlanSchedule {
     }
 
     /**
-     * Creates a planning job. Pass it to {@link #made} when it has run.
+     * Creates a planning job. Pass it to {@link #finishJob} when it has run.
      *
      * @param starved whether this node is short of CPU time, which extends the time until the next plan
      */
-    PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
+    PlanJob startJob(
+            SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
 
         intervalNanos = configuredIntervalNanos
                 * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
                 * (starved ? STARVED_INTERVALS : 1);
 
-        long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
+        long intervals = lastPlanNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - lastPlanNanos) / intervalNanos;
         PlanJob job = new PlanJob(planner, roster, version, intervals);
-        if (replaced) {
+        if (planSuperseded) {
             job.force();
-            replaced = false;
+            planSuperseded = false;
         }
         runningJob = job;
-        checkedNanos = nowNanos;
+        lastCheckNanos = nowNanos;
         rosterChanged = false;
         ratesChanged = false;
         deferredUntilNanos = TreeProtocol.NEVER;
@@ -142,15 +143,15 @@ final class PlanSchedule {
     }
 
     /** Ends a planning job, and returns whether it was the current one. */
-    boolean made(PlanJob job) {
+    boolean finishJob(PlanJob job) {
         if (job != runningJob) {
             return false;
         }
         runningJob = null;
         if (job.deferralIntervals() > 0) {
-            deferredUntilNanos = plannedNanos + job.deferralIntervals() * intervalNanos;
+            deferredUntilNanos = lastPlanNanos + job.deferralIntervals() * intervalNanos;
         }
-        plannedNanos = job.plan().isPresent() ? checkedNanos : plannedNanos;
+        lastPlanNanos = job.plan().isPresent() ? lastCheckNanos : lastPlanNanos;
 
         return true;
     }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 final class Planning {
     /** A plan with more seats than this, about 4 KiB, is divided into routes if all members support them. */
-    private static final int WHOLE_SEATS_MAX = 48;
+    private static final int UNDIVIDED_PLAN_SEATS_MAX = 48;
 
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -63,16 +63,16 @@ final class Planning {
         if (!transfer.needsPlan() || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
         }
-        SortedMap<NodeId, RosterMember> members = roster.recipientsOf(transfer);
+        SortedMap<NodeId, RosterMember> members = roster.membersToPlan(transfer);
         if (members == null) {
             return;
         }
         long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
         transfer.schedule.reachability(roster.reachability());
-        PlanJob job = transfer.schedule.begin(members, version, starved, nowNanos);
-        if (transfer.header.recipients().isSelection() || members.size() > WHOLE_SEATS_MAX) {
-            job.divide(transfer.recipientTest());
+        PlanJob job = transfer.schedule.startJob(members, version, starved, nowNanos);
+        if (transfer.header.recipients().isSelection() || members.size() > UNDIVIDED_PLAN_SEATS_MAX) {
+            job.enableRoutes(transfer.selectionTest());
         }
         effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));
     }
@@ -81,14 +81,14 @@ final class Planning {
      * Handles a finished planning job. Its plan is discarded if another node has sent a newer plan, or if the job is no
      * longer the transfer's current one.
      */
-    void made(TransferRecord transfer, PlanJob job, long nowNanos) {
-        StripePlan plan = transfer.schedule.made(job) ? job.plan().orElse(null) : null;
+    void jobFinished(TransferRecord transfer, PlanJob job, long nowNanos) {
+        StripePlan plan = transfer.schedule.finishJob(job) ? job.plan().orElse(null) : null;
         if (plan == null) {
             return;
         }
         if (!transfer.isNewerPlan(plan.version())) {
-            if (transfer.routes.newest != null) {
-                transfer.schedule.replaced();
+            if (transfer.routes.newestPlan != null) {
+                transfer.schedule.planSuperseded();
             }
         } else if (job.routes().isEmpty()) {
             follow(transfer, plan, nowNanos);
@@ -102,7 +102,7 @@ final class Planning {
         if (!transfer.unsentPlanSeats.isEmpty()) {
             return nowNanos;
         }
-        boolean plans = roster.isWhole() && transfer.needsPlan();
+        boolean plans = roster.isRootWithRoster() && transfer.needsPlan();
         long wake = plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
         return Math.min(wake, routes.nextWakeNanos(transfer, nowNanos));
     }
@@ -112,12 +112,12 @@ final class Planning {
      * sends the first part. If the plan is divided into routes, the neighbour is sent only the plan's version, at once.
      */
     void sendPlan(TransferRecord transfer, NodeId peer) {
-        routes.sendPlan(transfer, peer);
-        if (transfer.plan != null && transfer.routes.newest == null) {
+        routes.sendPlanVersion(transfer, peer);
+        if (transfer.plan != null && transfer.routes.newestPlan == null) {
             transfer.unsentPlanSeats.put(peer, 0);
         }
-        if (transfer.arriving != null) {
-            transfer.planMissed.add(peer);
+        if (transfer.arrivingPlan != null) {
+            transfer.neighboursMissingPlanParts.add(peer);
         }
     }
 
@@ -152,7 +152,7 @@ final class Planning {
     }
 
     /** Handles a part of a plan. Returns the reason if the part is invalid; an outdated part is ignored, and is not an error. */
-    Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
+    Optional<String> partReceived(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
         Optional<String> fault = validate(message);
         if (fault.isPresent()) {
             return fault;
@@ -161,20 +161,20 @@ final class Planning {
         if (!transfer.isNewerPlan(version)) {
             return Optional.empty();
         }
-        PlanParts parts = transfer.arriving;
+        PlanParts parts = transfer.arrivingPlan;
         if (parts == null || version.compareTo(parts.version) > 0) {
             parts = new PlanParts(version, message.seatCount());
-            transfer.arriving = parts;
+            transfer.arrivingPlan = parts;
         }
-        if (!version.equals(parts.version) || !parts.take(message.first(), message.seatCount(), message.seats())) {
+        if (!version.equals(parts.version) || !parts.add(message.first(), message.seatCount(), message.seats())) {
             return Optional.empty();
         }
         neighbourhood.flood(message, from);
         if (parts.isComplete()) {
-            transfer.arriving = null;
-            transfer.planMissed.remove(from);
-            transfer.planMissed.forEach(peer -> transfer.unsentPlanSeats.put(peer, 0));
-            transfer.planMissed.clear();
+            transfer.arrivingPlan = null;
+            transfer.neighboursMissingPlanParts.remove(from);
+            transfer.neighboursMissingPlanParts.forEach(peer -> transfer.unsentPlanSeats.put(peer, 0));
+            transfer.neighboursMissingPlanParts.clear();
             follow(transfer, parts.plan(), nowNanos);
         }
         return Optional.empty();
@@ -215,9 +215,9 @@ final class Planning {
      * Starts to follow the current plan, because this node has joined the transfer. Until now, this node has only
      * forwarded the plan. If the plan is divided into routes, this node requests its own route.
      */
-    void taken(TransferRecord transfer, long nowNanos) {
-        if (transfer.routes.newest != null) {
-            transfer.routes.askAt(nowNanos);
+    void followAfterJoining(TransferRecord transfer, long nowNanos) {
+        if (transfer.routes.newestPlan != null) {
+            transfer.routes.scheduleRequest(nowNanos);
         } else if (transfer.plan != null) {
             follow(transfer, transfer.plan, nowNanos);
         }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sums the bytes that the members of a transfer have verified. {@link ResultReports#sumProgress} decides which
+ * Sums the bytes that the members of a transfer have verified. {@link ResultReports#enableSumsIfLarge} decides which
  * transfers use these sums. The sums travel along the tree toward the transfer's source, so that each link carries one
  * number instead of one report per member.
  *
@@ -20,12 +20,12 @@ import java.util.function.ObjLongConsumer;
 final class ProgressSum {
     private final long ownIntervalNanos;
     private final long relayIntervalNanos;
-    private final Map<NodeId, Long> neighbours = new TreeMap<>();
+    private final Map<NodeId, Long> neighbourSums = new TreeMap<>();
     private long ownBytes;
     private long sentBytes;
     private Optional<NodeId> sentTo = Optional.empty();
     private long sentNanos = Long.MIN_VALUE;
-    private long heldUntilNanos = Long.MIN_VALUE;
+    private long delayedUntilNanos = Long.MIN_VALUE;
     private boolean hasRelayedChange;
 
     /**
@@ -40,17 +40,17 @@ final class ProgressSum {
         this.relayIntervalNanos = Math.min(ownIntervalNanos, relayInterval.toNanos());
     }
 
-    void own(long verifiedBytes) {
+    void setOwnBytes(long verifiedBytes) {
         ownBytes = verifiedBytes;
     }
 
     void received(NodeId neighbour, long verifiedBytes) {
-        neighbours.put(neighbour, verifiedBytes);
+        neighbourSums.put(neighbour, verifiedBytes);
         hasRelayedChange = true;
     }
 
-    void lose(NodeId neighbour) {
-        neighbours.remove(neighbour);
+    void removeNeighbour(NodeId neighbour) {
+        neighbourSums.remove(neighbour);
         sentTo = sentTo.filter(other -> !other.equals(neighbour));
     }
 
@@ -60,7 +60,7 @@ final class ProgressSum {
      */
     long bytes(Optional<NodeId> towardsSource) {
         long bytes = ownBytes;
-        for (Map.Entry<NodeId, Long> neighbour : neighbours.entrySet()) {
+        for (Map.Entry<NodeId, Long> neighbour : neighbourSums.entrySet()) {
             bytes += towardsSource.equals(Optional.of(neighbour.getKey())) ? 0 : neighbour.getValue();
         }
         return Math.max(0, bytes);
@@ -80,7 +80,7 @@ final class ProgressSum {
         }
         return bytes < sentBytes
                 ? Long.MIN_VALUE
-                : Math.max(heldUntilNanos, sentNanos + (hasRelayedChange ? relayIntervalNanos : ownIntervalNanos));
+                : Math.max(delayedUntilNanos, sentNanos + (hasRelayedChange ? relayIntervalNanos : ownIntervalNanos));
     }
 
     /** Sends the sum if it is due, and retracts it from a neighbour that no longer leads to the source. */
@@ -88,7 +88,7 @@ final class ProgressSum {
         if (!towardsSource.equals(sentTo)) {
             if (sentBytes > 0) {
                 sentTo.ifPresent(former -> send.accept(former, 0));
-                heldUntilNanos = nowNanos + ownIntervalNanos;
+                delayedUntilNanos = nowNanos + ownIntervalNanos;
             }
             sentTo = towardsSource;
             sentBytes = 0;

@@ -23,7 +23,7 @@ final class Redial {
     private long delayNanos;
 
     private long dueNanos = Long.MIN_VALUE;
-    private long upNanos;
+    private long openedNanos;
 
     boolean isDialling() {
         return state == State.DIALLING;
@@ -38,25 +38,25 @@ final class Redial {
     }
 
     /** Stops dialling, because the link has nothing left to carry. */
-    void done() {
+    void stop() {
         state = State.DONE;
     }
 
-    /** Reverts {@link #done}, because the link is needed again. */
+    /** Reverts {@link #stop}, because the link is needed again. */
     void resume() {
         if (state == State.DONE) {
             state = State.DOWN;
         }
     }
 
-    void dialled() {
+    void dialStarted() {
         state = State.DIALLING;
     }
 
     void opened(long nowNanos) {
         if (state != State.DONE) {
             state = State.UP;
-            upNanos = nowNanos;
+            openedNanos = nowNanos;
         }
     }
 
@@ -64,7 +64,7 @@ final class Redial {
         if (state == State.DOWN || state == State.DONE) {
             return;
         }
-        boolean wasStable = state == State.UP && nowNanos - upNanos >= backoff.maxNanos();
+        boolean wasStable = state == State.UP && nowNanos - openedNanos >= backoff.maxNanos();
         delayNanos = wasStable ? 0 : backoff.nextNanos(delayNanos);
         state = State.DOWN;
         dueNanos = nowNanos + (wasStable ? backoff.firstNanos() : delayNanos);

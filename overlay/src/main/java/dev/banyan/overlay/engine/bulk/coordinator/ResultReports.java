@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the members' results in one transfer. The node batches its own reports and those from its tree neighbours,
  * and forwards them to the neighbour on the path to the transfer's source. In a transfer with many members (see
- * {@link #sumProgress}), each member reports less often, and the verified bytes are also summed along that path
+ * {@link #enableSumsIfLarge}), each member reports less often, and the verified bytes are also summed along that path
  * ({@link ProgressSum}).
  */
 final class ResultReports {
@@ -57,11 +57,11 @@ final class ResultReports {
     private boolean takesPart;
 
     private final CoordinatorSettings settings;
-    private final Runnable changed;
+    private final Runnable onOutcomeChanged;
     private final MemberResults results;
     private final LeaveAcknowledgements leaves = new LeaveAcknowledgements();
 
-    private MemberState own = new MemberState.Receiving(0);
+    private MemberState ownState = new MemberState.Receiving(0);
     private boolean cutOff;
     private boolean fileLost;
     private boolean ownUnreported;
@@ -89,7 +89,7 @@ final class ResultReports {
     private boolean leaving;
     private boolean leaveSent;
 
-    ResultReports(NodeId self, TransferHeader header, CoordinatorSettings settings, Runnable changed) {
+    ResultReports(NodeId self, TransferHeader header, CoordinatorSettings settings, Runnable onOutcomeChanged) {
         this.self = self;
         this.header = header;
         this.isSource = header.source().equals(self);
@@ -97,7 +97,7 @@ final class ResultReports {
         this.isReadingContent = isSource && !header.kind().isCompleteAtStart();
         this.ownUnreported = takesPart;
         this.settings = settings;
-        this.changed = changed;
+        this.onOutcomeChanged = onOutcomeChanged;
         this.sum = new ProgressSum(settings.progressInterval(), settings.resultInterval());
         this.results = new MemberResults(
                 header.source(),
@@ -111,30 +111,30 @@ final class ResultReports {
         takesPart = true;
         ownUnreported = true;
         fileLost = false;
-        own = new MemberState.Receiving(0);
+        ownState = new MemberState.Receiving(0);
     }
 
     /** Stops reporting, because this node has evicted the content from its cache. */
-    void release() {
+    void stopReporting() {
         takesPart = false;
         ownUnreported = false;
         fileLost = true;
     }
 
-    void own(MemberState state) {
-        own = state;
+    void ownState(MemberState state) {
+        ownState = state;
         ownUnreported = takesPart || header.isOpen();
         if (takesPart && !isSource && state instanceof MemberState.Receiving receiving) {
-            sum.own(receiving.verifiedBytes());
+            sum.setOwnBytes(receiving.verifiedBytes());
         } else if (takesPart
                 && !isSource
                 && state instanceof MemberState.Verified
                 && header.kind().announcesLength()) {
-            sum.own(header.fileBytes());
+            sum.setOwnBytes(header.fileBytes());
         }
         if (isSource && state instanceof MemberState.Failed failed) {
             sourceFailure = Optional.of(failed.reason());
-            changed.run();
+            onOutcomeChanged.run();
         }
     }
 
@@ -142,11 +142,11 @@ final class ResultReports {
      * Enables progress sums, and lengthens the interval between reports, if the transfer has at least twice {@link
      * #REPORTS_PER_INTERVAL} members. Call only if all members run a release that supports progress sums.
      */
-    void sumProgress(int members) {
+    void enableSumsIfLarge(int members) {
         int intervals = Math.min(INTERVALS_PER_REPORT_MAX, members / REPORTS_PER_INTERVAL);
         long wanted = (intervals - 1) * settings.progressInterval().toNanos();
         if (wanted > extraReportDelayNanos) {
-            results.extendKeep(wanted - extraReportDelayNanos);
+            results.extendReportTtl(wanted - extraReportDelayNanos);
             extraReportDelayNanos = wanted;
         }
     }
@@ -157,7 +157,7 @@ final class ResultReports {
      */
     void sumReceived(NodeId from, long verifiedBytes) {
         sum.received(from, verifiedBytes);
-        notifyIfChanged(!isComplete());
+        notifySourceIfChanged(!isComplete());
     }
 
     void sendDueSum(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
@@ -170,26 +170,26 @@ final class ResultReports {
     void contentComplete(long nowNanos) {
         if (isReadingContent) {
             isReadingContent = false;
-            results.awaitReturned(nowNanos);
-            changed.run();
+            results.resumeWaitingForGone(nowNanos);
+            onOutcomeChanged.run();
         }
     }
 
     /** Whether this node is still receiving or, as the source, is still waiting for content or results. */
     boolean isUnderWay() {
-        return isSource ? !isComplete() : takesPart && !own.isFinal();
+        return isSource ? !isComplete() : takesPart && !ownState.isFinal();
     }
 
-    List<NodeId> open() {
-        return results.open();
+    List<NodeId> unsettled() {
+        return results.unsettled();
     }
 
-    boolean hasOpen() {
-        return results.hasOpen();
+    boolean hasUnsettled() {
+        return results.hasUnsettled();
     }
 
-    SortedMap<NodeId, Long> heldBytes() {
-        return results.heldBytes(header.fileBytes());
+    SortedMap<NodeId, Long> verifiedBytesByMember() {
+        return results.verifiedBytesByMember(header.fileBytes());
     }
 
     long reportDelayNanos() {
@@ -211,37 +211,37 @@ final class ResultReports {
     }
 
     /** Whether the member is a recipient that has reported no final state. */
-    boolean isUnderWayAt(NodeId member) {
-        return results.knows(member) && !results.hasEndedAt(member);
+    boolean isUnfinishedRecipient(NodeId member) {
+        return results.knows(member) && !results.hasFinalReport(member);
     }
 
     /** Sets whether this node reports that it cannot connect to a member that would send it chunks. */
     void cutOff(boolean isCutOff) {
-        ownUnreported |= takesPart && cutOff != isCutOff && !own.isFinal();
+        ownUnreported |= takesPart && cutOff != isCutOff && !ownState.isFinal();
         cutOff = isCutOff;
     }
 
-    boolean hasFailed() {
+    boolean hasSourceFailed() {
         return sourceFailure.isPresent();
     }
 
     /** Whether this node has failed to store or read the file. */
-    boolean hasFailedHere() {
-        return own instanceof MemberState.Failed;
+    boolean hasFailedLocally() {
+        return ownState instanceof MemberState.Failed;
     }
 
     /** Whether this node has the whole file; always true at the source, even while it is still reading the content. */
     boolean hasFile() {
-        return isSource || (own instanceof MemberState.Verified && !fileLost);
+        return isSource || (ownState instanceof MemberState.Verified && !fileLost);
     }
 
     /** Records that this node can no longer serve the file. Its reported result stays valid. */
-    void loseFile() {
+    void markFileLost() {
         fileLost = true;
     }
 
     void merge(ResultEntry entry, long nowNanos) {
-        notifyIfChanged(results.merge(entry, nowNanos));
+        notifySourceIfChanged(results.merge(entry, nowNanos));
     }
 
     /**
@@ -260,19 +260,19 @@ final class ResultReports {
             // result. The direction alone cannot distinguish a request from an acknowledgement: while the tree changes,
             // two nodes may each route results to the other.
             boolean isRequest = i > 0 && entries.get(i - 1).node().equals(entry.node());
-            boolean isLeaveEntry = entry.state() instanceof MemberState.Left && results.hasEndedAt(entry.node());
+            boolean isLeaveEntry = entry.state() instanceof MemberState.Left && results.hasFinalReport(entry.node());
             if (isLeaveEntry && towardsSource && !isRequest) {
-                leaves.arrived(entry.node());
+                leaves.acknowledgedBySource(entry.node());
             } else if (isLeaveEntry) {
-                leaves.requested(entry.node(), from);
+                leaves.addWaiter(entry.node(), from);
                 skipsBatching = true;
             }
         }
     }
 
-    void lose(NodeId peer) {
-        leaves.lose(peer);
-        sum.lose(peer);
+    void removeNeighbour(NodeId peer) {
+        leaves.neighbourLost(peer);
+        sum.removeNeighbour(peer);
     }
 
     /** Stops batching results, because this node is leaving the group. */
@@ -281,8 +281,8 @@ final class ResultReports {
     }
 
     /** Whether this node is leaving, and the source has not acknowledged its result yet. */
-    boolean awaitsAnswer() {
-        return leaves.isUnanswered(self);
+    boolean awaitsLeaveAcknowledgement() {
+        return leaves.awaitsAcknowledgement(self);
     }
 
     /**
@@ -292,15 +292,15 @@ final class ResultReports {
      * @param sourceGone whether this node is the root and considers the source gone; this node then acknowledges the
      *     results in place of the source
      */
-    SortedMap<NodeId, List<ResultEntry>> takeAnswers(boolean sourceGone) {
+    SortedMap<NodeId, List<ResultEntry>> takeLeaveAcknowledgements(boolean sourceGone) {
         SortedMap<NodeId, List<ResultEntry>> answers =
-                leaves.takeAnswers(isSource || sourceGone, settings.resultsPerMessage());
+                leaves.takeAcknowledgements(isSource || sourceGone, settings.resultsPerMessage());
         answers.remove(self);
         return answers;
     }
 
-    void coverRoster() {
-        notifyIfChanged(results.coverRoster());
+    void markRosterCovered() {
+        notifySourceIfChanged(results.markRosterCovered());
     }
 
     /**
@@ -316,11 +316,11 @@ final class ResultReports {
      * that {@link #expect} has begun is over.
      */
     void expire(long nowNanos) {
-        if (expected != null && expected.settle(results, nowNanos)) {
+        if (expected != null && expected.tryFinishWaiting(results, nowNanos)) {
             expected = null;
-            notifyIfChanged(isComplete());
+            notifySourceIfChanged(isComplete());
         }
-        notifyIfChanged(results.expire(nowNanos));
+        notifySourceIfChanged(results.expire(nowNanos));
     }
 
     /**
@@ -346,9 +346,9 @@ final class ResultReports {
         return results.knows(member);
     }
 
-    private void notifyIfChanged(boolean hasChanged) {
+    private void notifySourceIfChanged(boolean hasChanged) {
         if (hasChanged && isSource) {
-            changed.run();
+            onOutcomeChanged.run();
         }
     }
 
@@ -381,15 +381,15 @@ final class ResultReports {
             ownUnreported = false;
             reportedNanos = nowNanos;
             version++;
-            MemberState state = cutOff && own instanceof MemberState.Receiving receiving
+            MemberState state = cutOff && ownState instanceof MemberState.Receiving receiving
                     ? new MemberState.Receiving(receiving.verifiedBytes(), Optional.of(true))
-                    : own;
+                    : ownState;
             results.merge(new ResultEntry(self, version, state), nowNanos);
         }
-        if (leaving && !leaveSent && results.hasEndedAt(self)) {
+        if (leaving && !leaveSent && results.hasFinalReport(self)) {
             leaveSent = true;
-            results.merge(LeaveAcknowledgements.of(self), nowNanos);
-            leaves.requested(self, self);
+            results.merge(LeaveAcknowledgements.leftEntryOf(self), nowNanos);
+            leaves.addWaiter(self, self);
         }
     }
 
@@ -402,7 +402,7 @@ final class ResultReports {
         if (isSource || !ownUnreported) {
             return TreeProtocol.NEVER;
         }
-        boolean atOnce = own.isFinal() || reportedNanos == Long.MIN_VALUE;
+        boolean atOnce = ownState.isFinal() || reportedNanos == Long.MIN_VALUE;
         return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraReportDelayNanos;
     }
 
@@ -420,7 +420,7 @@ final class ResultReports {
      */
     long nextWakeNanos(Optional<NodeId> towardsSource, long nowNanos) {
         long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
-        wake = expected == null ? wake : Math.min(wake, expected.untilNanos);
+        wake = expected == null ? wake : Math.min(wake, expected.deadlineNanos);
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
         wake = extraReportDelayNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasUnsent();
@@ -432,7 +432,7 @@ final class ResultReports {
                 header.id(), header.recipients(), isComplete(), sourceFailure, sum.bytes(Optional.empty()));
     }
 
-    boolean takeRefusal() {
-        return results.takeRefusal();
+    boolean takeOverflowWarning() {
+        return results.takeOverflowWarning();
     }
 }

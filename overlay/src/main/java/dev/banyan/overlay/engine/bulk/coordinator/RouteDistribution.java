@@ -66,22 +66,22 @@ final class RouteDistribution {
                 true,
                 List.of(),
                 List.of());
-        adopt(transfer, summary, null);
+        adoptPlanVersion(transfer, summary, null);
         transfer.plan = plan;
         transfer.routes.unsent = routes.iterator();
     }
 
-    private void adopt(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
+    private void adoptPlanVersion(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
         transfer.plan = null;
         transfer.unsentPlanSeats.clear();
         transfer.routes.unsent = Collections.emptyIterator();
-        transfer.routes.newest = summary;
-        transfer.results.sumProgress(summary.seatCount());
+        transfer.routes.newestPlan = summary;
+        transfer.results.enableSumsIfLarge(summary.seatCount());
         neighbourhood.flood(summary, from);
     }
 
-    void sendPlan(TransferRecord transfer, NodeId peer) {
-        Routes newest = transfer.routes.newest;
+    void sendPlanVersion(TransferRecord transfer, NodeId peer) {
+        Routes newest = transfer.routes.newestPlan;
         if (newest != null) {
             neighbourhood.send(peer, withRoutes(newest, false, List.of(), List.of()));
         }
@@ -95,15 +95,15 @@ final class RouteDistribution {
 
     void received(TransferRecord transfer, NodeId from, Routes message, long nowNanos) {
         if (transfer.isNewerPlan(message.version())) {
-            adopt(transfer, withRoutes(message, message.distributing(), List.of(), List.of()), from);
+            adoptPlanVersion(transfer, withRoutes(message, message.distributing(), List.of(), List.of()), from);
             long timeouts = message.distributing() ? 1 + message.seatCount() / SEATS_PER_TIMEOUT : 0;
-            transfer.routes.satisfied();
-            transfer.routes.askAt(nowNanos + timeouts * ROUTE_TIMEOUT.toNanos());
-            if (roster.isWhole()) {
-                transfer.schedule.replaced();
+            transfer.routes.cancelRequests();
+            transfer.routes.scheduleRequest(nowNanos + timeouts * ROUTE_TIMEOUT.toNanos());
+            if (roster.isRootWithRoster()) {
+                transfer.schedule.planSuperseded();
             }
         }
-        if (neighbourhood.role(from) == LinkRole.PARENT && transfer.routes.newest != null) {
+        if (neighbourhood.role(from) == LinkRole.PARENT && transfer.routes.newestPlan != null) {
             deliver(
                     transfer,
                     message,
@@ -115,8 +115,8 @@ final class RouteDistribution {
     }
 
     /** Forwards a member's request for its route, or queues the route if this node is the root. */
-    void wanted(TransferRecord transfer, NodeId member) {
-        if (!roster.isWhole()) {
+    void routeRequested(TransferRecord transfer, NodeId member) {
+        if (!roster.isRootWithRoster()) {
             neighbourhood.sendToParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
         } else {
             roster.resendRoute(transfer, member);
@@ -125,13 +125,13 @@ final class RouteDistribution {
 
     void update(TransferRecord transfer, long nowNanos) {
         RouteState state = transfer.routes;
-        Routes newest = state.newest;
+        Routes newest = state.newestPlan;
         if (newest == null) {
             return;
         }
-        if (needsRoute(transfer) && nowNanos >= state.askNanos()) {
-            state.asked(nowNanos);
-            wanted(transfer, neighbourhood.self);
+        if (needsRoute(transfer) && nowNanos >= state.nextRequestNanos()) {
+            state.requestSent(nowNanos);
+            routeRequested(transfer, neighbourhood.self);
         }
         List<Route> routes = new ArrayList<>();
         while (routes.size() < ROUTES_PER_TURN && state.unsent.hasNext()) {
@@ -141,7 +141,7 @@ final class RouteDistribution {
             // Drop the exhausted iterator, which would keep the list of all routes in memory.
             state.unsent = Collections.emptyIterator();
         }
-        for (Iterator<NodeId> members = state.wanted.iterator();
+        for (Iterator<NodeId> members = state.membersToResend.iterator();
                 routes.size() < ROUTES_PER_TURN && members.hasNext(); ) {
             roster.routeOf(transfer, members.next()).ifPresent(routes::add);
             members.remove();
@@ -155,12 +155,12 @@ final class RouteDistribution {
 
     long nextWakeNanos(TransferRecord transfer, long nowNanos) {
         RouteState state = transfer.routes;
-        if (state.newest == null) {
+        if (state.newestPlan == null) {
             return TreeProtocol.NEVER;
-        } else if (state.unsent.hasNext() || !state.wanted.isEmpty()) {
+        } else if (state.unsent.hasNext() || !state.membersToResend.isEmpty()) {
             return nowNanos;
         }
-        return needsRoute(transfer) ? Math.max(nowNanos, state.askNanos()) : TreeProtocol.NEVER;
+        return needsRoute(transfer) ? Math.max(nowNanos, state.nextRequestNanos()) : TreeProtocol.NEVER;
     }
 
     /**
@@ -186,11 +186,11 @@ final class RouteDistribution {
     }
 
     private void follow(TransferRecord transfer, StripePlan.Version version, Route route, long nowNanos) {
-        StripePlan.Version own = transfer.routes.own;
+        StripePlan.Version own = transfer.routes.ownRouteVersion;
         if (own == null || version.compareTo(own) > 0 || (version.equals(own) && !route.equals(transfer.routing))) {
-            transfer.routes.own = version;
+            transfer.routes.ownRouteVersion = version;
             if (transfer.planVersion().equals(Optional.of(version))) {
-                transfer.routes.satisfied();
+                transfer.routes.cancelRequests();
             }
             upstreams.follow(transfer, route, route.recipient(), nowNanos);
         }

@@ -21,55 +21,55 @@ final class RouteState {
      * The version and size of the newest plan that this node knows, as a message without routes. Null if there is no
      * plan, or the newest plan was sent whole instead of as routes.
      */
-    TransferMessage.@Nullable Routes newest;
+    TransferMessage.@Nullable Routes newestPlan;
 
     /** The plan version of this node's route; null before the first route has arrived. */
-    StripePlan.@Nullable Version own;
+    StripePlan.@Nullable Version ownRouteVersion;
 
     /** On the root: the routes of the newest plan that are still to be sent. */
     Iterator<Route> unsent = Collections.emptyIterator();
 
     /** On the root: the members whose routes are queued to be sent again. */
-    final Set<NodeId> wanted = new LinkedHashSet<>(0);
+    final Set<NodeId> membersToResend = new LinkedHashSet<>(0);
 
-    private long askNanos = TreeProtocol.NEVER;
+    private long nextRequestNanos = TreeProtocol.NEVER;
     private int attemptsLeft;
-    private long retryNanos = RETRY.firstNanos();
+    private long retryDelayNanos = RETRY.firstNanos();
 
-    /** Schedules a request for this node's route, which {@link #satisfied} cancels. */
-    void askAt(long nanos) {
+    /** Schedules a request for this node's route, which {@link #cancelRequests} cancels. */
+    void scheduleRequest(long nanos) {
         attemptsLeft = Integer.MAX_VALUE;
-        askNanos = Math.min(askNanos, nanos);
+        nextRequestNanos = Math.min(nextRequestNanos, nanos);
     }
 
     /** Schedules a limited number of requests for this node's route, in order to learn its pull peers. */
     void askForPullPeers(long nowNanos) {
-        if (askNanos == TreeProtocol.NEVER) {
-            askNanos = nowNanos;
+        if (nextRequestNanos == TreeProtocol.NEVER) {
+            nextRequestNanos = nowNanos;
             attemptsLeft = PULL_PEER_ATTEMPTS;
         }
     }
 
     /** Cancels the requests, because this node has a usable route. */
-    void satisfied() {
-        askNanos = TreeProtocol.NEVER;
-        retryNanos = RETRY.firstNanos();
+    void cancelRequests() {
+        nextRequestNanos = TreeProtocol.NEVER;
+        retryDelayNanos = RETRY.firstNanos();
     }
 
-    long askNanos() {
-        return askNanos;
+    long nextRequestNanos() {
+        return nextRequestNanos;
     }
 
-    void asked(long nowNanos) {
-        askNanos = --attemptsLeft > 0 ? nowNanos + retryNanos : TreeProtocol.NEVER;
-        retryNanos = RETRY.nextNanos(retryNanos);
+    void requestSent(long nowNanos) {
+        nextRequestNanos = --attemptsLeft > 0 ? nowNanos + retryDelayNanos : TreeProtocol.NEVER;
+        retryDelayNanos = RETRY.nextNanos(retryDelayNanos);
     }
 
     /** Resets the state, because a newer plan was sent whole instead of as routes. */
     void clear() {
-        newest = null;
+        newestPlan = null;
         unsent = Collections.emptyIterator();
-        wanted.clear();
-        satisfied();
+        membersToResend.clear();
+        cancelRequests();
     }
 }

@@ -35,15 +35,15 @@ final class SiteSlots {
     private final MemberTracker roster;
     private final GroupView group;
     private final Consumer<CoordinatorEffect> effects;
-    private final SlotLedger shared = new SlotLedger();
-    private final SlotLedger fallback = new SlotLedger();
+    private final SlotLedger rootLedger = new SlotLedger();
+    private final SlotLedger fallbackLedger = new SlotLedger();
 
     /** The unanswered requests by number, oldest first; at most one for each transfer and direction. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     private long limitBitsPerSecond;
     private long lastNumber;
-    private boolean rootSilent;
+    private boolean rootUnresponsive;
     private long retryNanos = Long.MIN_VALUE;
     private boolean hadParent;
     private long handoverEndsNanos = Long.MIN_VALUE;
@@ -63,7 +63,7 @@ final class SiteSlots {
      * Changes this node's limit and discards the pending requests. The transfers repeat their requests when they learn
      * of the new limit.
      */
-    void limit(long bitsPerSecond) {
+    void setLimit(long bitsPerSecond) {
         limitBitsPerSecond = bitsPerSecond;
         pending.clear();
     }
@@ -74,8 +74,8 @@ final class SiteSlots {
             return;
         }
         long number = ++lastNumber;
-        if (rootSilent && !roster.isWhole()) {
-            bookHere(id, request, nowNanos);
+        if (rootUnresponsive && !roster.isRootWithRoster()) {
+            bookLocally(id, request, nowNanos);
             if (nowNanos < retryNanos) {
                 return;
             }
@@ -83,14 +83,15 @@ final class SiteSlots {
         } else {
             pending.put(number, new Pending(id, request, nowNanos + TIMEOUT_NANOS));
         }
-        wanted(
+        bookOrForward(
                 new TransferMessage.SlotWanted(
                         neighbourhood.self, number, neighbourhood.site, limitBitsPerSecond, request),
                 nowNanos);
     }
 
-    private void bookHere(TransferId id, SiteSlot.Request request, long nowNanos) {
-        fallback.book(
+    private void bookLocally(TransferId id, SiteSlot.Request request, long nowNanos) {
+        fallbackLedger
+                .book(
                         neighbourhood.site,
                         request,
                         Math.max(1, limitBitsPerSecond / FALLBACK_DIVISOR),
@@ -100,24 +101,26 @@ final class SiteSlots {
     }
 
     /** Forwards a request of this node or its subtree to the parent, or books the slot if this node is the root. */
-    void wanted(TransferMessage.SlotWanted message, long nowNanos) {
-        if (!roster.isWhole()) {
+    void bookOrForward(TransferMessage.SlotWanted message, long nowNanos) {
+        if (!roster.isRootWithRoster()) {
             neighbourhood.sendToParent(message);
             return;
         }
-        shared.book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
-                .ifPresent(slot -> granted(new TransferMessage.SlotGranted(message.member(), message.number(), slot)));
+        rootLedger
+                .book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
+                .ifPresent(slot ->
+                        acceptOrForward(new TransferMessage.SlotGranted(message.member(), message.number(), slot)));
     }
 
     /** Accepts the root's response, or forwards it toward the member that made the request. */
-    void granted(TransferMessage.SlotGranted message) {
+    void acceptOrForward(TransferMessage.SlotGranted message) {
         if (!message.member().equals(neighbourhood.self)) {
             group.childTowards(message.member())
                     .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
                     .ifPresent(child -> neighbourhood.send(child, message));
             return;
         }
-        rootSilent = false;
+        rootUnresponsive = false;
         Pending request = pending.remove(message.number());
         if (request != null) {
             effects.accept(new CoordinatorEffect.SlotGranted(
@@ -136,7 +139,7 @@ final class SiteSlots {
         }
         hadParent = neighbourhood.hasParent();
         if (nextWakeNanos() <= nowNanos) {
-            rootSilent = true;
+            rootUnresponsive = true;
             List<Pending> unanswered = List.copyOf(pending.values());
             pending.clear();
             unanswered.forEach(request -> request(request.id(), request.request(), nowNanos));

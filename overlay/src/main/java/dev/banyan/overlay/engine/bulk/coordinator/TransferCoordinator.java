@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  */
 public final class TransferCoordinator {
     /** The reason why a bulk link has closed. */
-    public enum Closing {
+    public enum BulkLinkCloseReason {
         /** The peer or this node has closed or refused the link without an error. */
         ORDERLY,
         /** The peer is gone or unresponsive. */
@@ -52,7 +52,7 @@ public final class TransferCoordinator {
     /** An input for the coordinator, queued until the group's event loop runs it. */
     @FunctionalInterface
     public interface Call {
-        List<CoordinatorEffect> on(TransferCoordinator coordinator, long nowNanos);
+        List<CoordinatorEffect> applyTo(TransferCoordinator coordinator, long nowNanos);
     }
 
     private final CoordinatorSettings settings;
@@ -64,10 +64,10 @@ public final class TransferCoordinator {
     private final DialReports dialReports;
     private final Planning planning;
     private final Upstreams upstreams;
-    private final Lifecycle lifecycle;
+    private final TransferLifecycle lifecycle;
     private final GracefulLeave leaving;
     private final FetchLeases leases;
-    private final Handovers handovers;
+    private final LeaseHandovers handovers;
     private final SiteSlots slots;
     private final NeighbourMessages messages;
     private long nowNanos;
@@ -79,13 +79,13 @@ public final class TransferCoordinator {
         this.transfers = new KnownTransfers(neighbourhood, settings);
         this.roster = new MemberTracker(self, settings, transfers, group);
         this.access = new AccessReports(neighbourhood, transfers, roster);
-        this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
+        this.lifecycle = new TransferLifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
         this.dialReports = new DialReports(neighbourhood, access);
         this.upstreams = new Upstreams(neighbourhood, lifecycle, dialReports, effects::add);
         RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
-        this.handovers = new Handovers(transfers, access);
+        this.handovers = new LeaseHandovers(transfers, access);
         this.leases = new FetchLeases(
                 neighbourhood, settings, transfers, lifecycle, planning, roster, group, handovers, effects::add);
         this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
@@ -96,10 +96,10 @@ public final class TransferCoordinator {
     // ---- Inputs. The shell must run the returned effects in order. Times are monotonic and never decrease.
 
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
-        lose(peer);
+        removeNeighbour(peer);
         neighbourhood.add(peer, role);
-        roster.arrivals.connected(peer);
-        for (TransferRecord transfer : transfers.all()) {
+        roster.joiningMembers.connected(peer);
+        for (TransferRecord transfer : transfers.allForUpdate()) {
             transfer.announce(peer);
             planning.sendPlan(transfer, peer);
             if (role == LinkRole.PARENT) {
@@ -113,29 +113,29 @@ public final class TransferCoordinator {
     }
 
     public List<CoordinatorEffect> neighbourDown(long nowNanos, NodeId peer) {
-        lose(peer);
+        removeNeighbour(peer);
         return update(nowNanos);
     }
 
     /** Records that a neighbour is leaving the group or that its process has exited. */
     public void neighbourExited(NodeId peer) {
-        roster.arrivals.exited(peer);
+        roster.joiningMembers.exited(peer);
     }
 
-    private void lose(NodeId peer) {
+    private void removeNeighbour(NodeId peer) {
         if (!neighbourhood.remove(peer)) {
             return;
         }
         leases.cacheLookup.neighbourLost(peer);
-        for (TransferRecord transfer : transfers.all()) {
-            if (transfer.lose(peer)) {
+        for (TransferRecord transfer : transfers.allForUpdate()) {
+            if (transfer.removeNeighbour(peer)) {
                 effects.add(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
             }
         }
     }
 
     public List<CoordinatorEffect> messageReceived(long nowNanos, NodeId peer, TransferMessage message) {
-        messages.read(peer, message, nowNanos);
+        messages.dispatch(peer, message, nowNanos);
         return update(nowNanos);
     }
 
@@ -150,19 +150,20 @@ public final class TransferCoordinator {
     }
 
     /** Records that a bulk link of the transfer to the peer has closed, or that a dial failed or was refused. */
-    public List<CoordinatorEffect> bulkLinkClosed(long nowNanos, TransferId id, NodeId peer, Closing closing) {
+    public List<CoordinatorEffect> bulkLinkClosed(
+            long nowNanos, TransferId id, NodeId peer, BulkLinkCloseReason closing) {
         return update(nowNanos, id, transfer -> {
             transfer.redial(peer)
                     .ifPresent(
                             redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
-            if (closing != Closing.UNREACHABLE) {
+            if (closing != BulkLinkCloseReason.UNREACHABLE) {
                 transfer.linkTimeout.linkClosed(peer);
                 transfer.openLinks.computeIfPresent(peer, (node, count) -> count > 1 ? count - 1 : null);
             }
             switch (closing) {
                 case ORDERLY -> {}
                 case LOST -> upstreams.lost(transfer, peer, nowNanos);
-                case UNREACHABLE -> upstreams.unreachable(transfer, peer, nowNanos);
+                case UNREACHABLE -> upstreams.dialFailed(transfer, peer, nowNanos);
                 case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
             }
         });
@@ -172,7 +173,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> bulkLinkDone(long nowNanos, TransferId id, NodeId peer) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
-            transfer.redial(peer).ifPresent(Redial::done);
+            transfer.redial(peer).ifPresent(Redial::stop);
             transfer.linkTimeout.linkClosed(peer);
         }
         effects.add(new CoordinatorEffect.CloseBulkLinks(id, peer));
@@ -184,8 +185,8 @@ public final class TransferCoordinator {
         return update(nowNanos, id, transfer -> transfer.wantLinks());
     }
 
-    /** Dials the pull peers; see {@code TransferEffect.PeersWanted}. */
-    public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
+    /** Dials the pull peers; see {@code TransferEffect.PullPeersWanted}. */
+    public List<CoordinatorEffect> pullPeersWanted(long nowNanos, TransferId id) {
         return update(nowNanos, id, transfer -> upstreams.addPullPeers(transfer, nowNanos));
     }
 
@@ -199,65 +200,65 @@ public final class TransferCoordinator {
                 .filter(routing -> !routing.isDialledBy(peer))
                 .flatMap(routing -> routing.peer(peer))
                 .map(Routing.Peer::dataAddress);
-        for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
+        for (int i = 1; address.isPresent() && i < ParallelLinks.LINKS_PER_PEER; i++) {
             effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
         }
         return update(nowNanos);
     }
 
     /** Records this node's own progress or result; see {@link TransferEffect.Progressed}. */
-    public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
+    public List<CoordinatorEffect> localStateChanged(long nowNanos, TransferId id, MemberState state) {
         return update(nowNanos, id, transfer -> {
-            transfer.results.own(state);
+            transfer.results.ownState(state);
             transfer.header.kind().cacheKey().ifPresent(key -> leases.progressSeen(key, nowNanos));
         });
     }
 
     /** Records the rates at which this node has received and sent a transfer; see {@link TransferEffect.Measured}. */
-    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
-        return measured(nowNanos, id, rate, false);
+    public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate) {
+        return ratesMeasured(nowNanos, id, rate, false);
     }
 
     /**
-     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain #starved
+     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain #setStarved
      * short of CPU time}.
      *
      * @param busy whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a
      *     lower bound of the network's rates.
      */
-    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
+    public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
         TransferRecord transfer = transfers.get(id);
         // The rates of a node that is short of CPU time reflect its CPU, and would only cause needless plans.
         if (transfer != null && !neighbourhood.starved) {
-            access.measured(transfer, rate, busy, nowNanos);
+            access.recordWindow(transfer, rate, busy, nowNanos);
         }
         if (transfer != null && slots.limitBitsPerSecond() == 0) {
             boolean isReliable = !busy && !neighbourhood.starved;
             handovers
-                    .measured(transfer, rate, isReliable, nowNanos)
-                    .ifPresent(offer -> leases.offered(offer, true, nowNanos));
+                    .recordWindow(transfer, rate, isReliable, nowNanos)
+                    .ifPresent(offer -> leases.onLeaseOffered(offer, true, nowNanos));
         }
         return update(nowNanos);
     }
 
     /** Sets the limit on this node's upload rate over all transfers. The initial value, 0, means no limit. */
-    public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
-        access.limited(bitsPerSecond, nowNanos);
+    public List<CoordinatorEffect> setUploadLimit(long nowNanos, long bitsPerSecond) {
+        access.setUploadLimit(bitsPerSecond, nowNanos);
         return update(nowNanos);
     }
 
     /** Sets the cross-site limit. The initial value, 0, means no limit. */
-    public List<CoordinatorEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+    public List<CoordinatorEffect> setCrossSiteLimit(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond != slots.limitBitsPerSecond()) {
-            slots.limit(bitsPerSecond);
-            for (TransferRecord transfer : transfers.view()) {
-                effects.add(new CoordinatorEffect.CrossSiteLimited(transfer.header.id(), bitsPerSecond));
+            slots.setLimit(bitsPerSecond);
+            for (TransferRecord transfer : transfers.readOnlyView()) {
+                effects.add(new CoordinatorEffect.SetCrossSiteLimit(transfer.header.id(), bitsPerSecond));
             }
         }
         return update(nowNanos);
     }
 
-    /** Returns the limit set by {@link #crossSiteLimited}, which a newly started transfer must apply. */
+    /** Returns the limit set by {@link #setCrossSiteLimit}, which a newly started transfer must apply. */
     public long crossSiteLimitBitsPerSecond() {
         return slots.limitBitsPerSecond();
     }
@@ -272,7 +273,7 @@ public final class TransferCoordinator {
      * Sets whether this node is short of CPU time. Such a node ignores its measured rates. If it is the root, it also
      * waits longer than usual before it makes a new plan or replaces a lease.
      */
-    public void starved(boolean nowStarved) {
+    public void setStarved(boolean nowStarved) {
         neighbourhood.starved = nowStarved;
     }
 
@@ -302,8 +303,8 @@ public final class TransferCoordinator {
     }
 
     /** Discards the roster, because this node is no longer the root. */
-    public List<CoordinatorEffect> rootLost(long nowNanos) {
-        roster.lose();
+    public List<CoordinatorEffect> rootRoleLost(long nowNanos) {
+        roster.discardRoster();
         return update(nowNanos);
     }
 
@@ -359,22 +360,22 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Handles the result of the search of this node's cache that {@link CoordinatorEffect.LookInStore} requested.
+     * Handles the result of the search of this node's cache that {@link CoordinatorEffect.SearchCache} requested.
      *
      * @param found whether this node can serve the content from its cache
      */
-    public List<CoordinatorEffect> lookedUp(long nowNanos, String key, boolean found) {
+    public List<CoordinatorEffect> cacheSearched(long nowNanos, String key, boolean found) {
         if (found) {
             Optional<Site> site = Optional.of(neighbourhood.site).filter(own -> !own.isNone());
-            leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self, site), null, nowNanos);
+            leases.onHolderReport(new TransferMessage.ContentKept(key, neighbourhood.self, site), null, nowNanos);
         }
-        leases.cacheLookup.searchedHere(key, false);
+        leases.cacheLookup.onLocalSearchEnded(key, false);
         return update(nowNanos);
     }
 
-    /** Call instead of {@link #lookedUp} for a bundle if this node has none of the parts and is not obtaining any. */
-    public List<CoordinatorEffect> lacksAllParts(long nowNanos, String key) {
-        leases.cacheLookup.searchedHere(key, true);
+    /** Call instead of {@link #cacheSearched} for a bundle if this node has none of the parts and is not obtaining any. */
+    public List<CoordinatorEffect> noBundlePartsFound(long nowNanos, String key) {
+        leases.cacheLookup.onLocalSearchEnded(key, true);
         return update(nowNanos);
     }
 
@@ -387,8 +388,8 @@ public final class TransferCoordinator {
      * Gives back a lease that was granted so that this node would serve the content from its cache. Call when the cache
      * entry is missing or damaged. The lease is kept if a local client still wants the content.
      */
-    public List<CoordinatorEffect> declined(long nowNanos, String key, long grant) {
-        leases.declined(key, grant, nowNanos);
+    public List<CoordinatorEffect> declineLease(long nowNanos, String key, long grant) {
+        leases.returnLease(key, grant, nowNanos);
         return update(nowNanos);
     }
 
@@ -396,10 +397,10 @@ public final class TransferCoordinator {
      * Leaves the transfer of content that this node has evicted from its cache. If this node is the source, it
      * withdraws the transfer instead.
      */
-    public List<CoordinatorEffect> release(long nowNanos, String key) {
-        TransferRecord transfer = transfers.fetched(key);
+    public List<CoordinatorEffect> contentEvicted(long nowNanos, String key) {
+        TransferRecord transfer = transfers.newestDownload(key);
         if (transfer != null) {
-            lifecycle.release(transfer);
+            lifecycle.leaveDownload(transfer);
         }
         return update(nowNanos);
     }
@@ -408,29 +409,29 @@ public final class TransferCoordinator {
      * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
      * first byte. On a recipient, the call postpones the recipient's claim for the lease.
      */
-    public List<CoordinatorEffect> fetching(long nowNanos, String key) {
-        return fetching(nowNanos, key, 0);
+    public List<CoordinatorEffect> downloadProgressed(long nowNanos, String key) {
+        return downloadProgressed(nowNanos, key, 0);
     }
 
-    /** Like {@link #fetching(long, String)}, for a download that has reached this offset. */
-    public List<CoordinatorEffect> fetching(long nowNanos, String key, long downloadedBytes) {
-        leases.alive(key, downloadedBytes, nowNanos);
+    /** Like {@link #downloadProgressed(long, String)}, for a download that has reached this offset. */
+    public List<CoordinatorEffect> downloadProgressed(long nowNanos, String key, long downloadedBytes) {
+        leases.ownProgressSeen(key, downloadedBytes, nowNanos);
         return update(nowNanos);
     }
 
     /** Accepts the lease that a {@link CoordinatorEffect.FetchOrigin} has offered, if it is still available. */
-    public List<CoordinatorEffect> takeOver(long nowNanos, String key, long grant) {
+    public List<CoordinatorEffect> acceptLeaseOffer(long nowNanos, String key, long grant) {
         // A download from the origin would bypass the cross-site limit.
         if (slots.limitBitsPerSecond() == 0) {
-            leases.takeOver(key, grant, nowNanos);
+            leases.acceptOfferedLease(key, grant, nowNanos);
         }
         return update(nowNanos);
     }
 
     /** Records that this node's leased download is complete, or that the content was already cached. */
-    public List<CoordinatorEffect> fetched(long nowNanos, String key) {
-        leases.fetched(key, nowNanos);
-        TransferRecord transfer = transfers.fetched(key);
+    public List<CoordinatorEffect> downloadCompleted(long nowNanos, String key) {
+        leases.downloadCompleted(key, nowNanos);
+        TransferRecord transfer = transfers.newestDownload(key);
         if (transfer != null) {
             transfer.results.contentComplete(nowNanos);
         }
@@ -441,7 +442,7 @@ public final class TransferCoordinator {
      * Records that this node's download is about to fail because its content does not match the key. Members learn the
      * cause when the transfer ends.
      */
-    public List<CoordinatorEffect> wrongContent(long nowNanos, TransferId id) {
+    public List<CoordinatorEffect> markWrongContent(long nowNanos, TransferId id) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null && transfer.isSource) {
             transfer.endCause = Optional.of(TransferEndCause.WRONG_CONTENT);
@@ -450,17 +451,17 @@ public final class TransferCoordinator {
     }
 
     /** Records that the source has read all of its piped input; see {@code TransferEffect.StreamEnds}. */
-    public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
+    public List<CoordinatorEffect> pipedInputEnded(long nowNanos, TransferId id) {
         return update(nowNanos, id, transfer -> transfer.results.contentComplete(nowNanos));
     }
 
     /**
      * At the source: limits the rate at which each member sends the transfer. The response is {@link
-     * CoordinatorEffect.Limited} or {@link CoordinatorEffect.Refused}, unless the limit is unchanged.
+     * CoordinatorEffect.SetSendLimit} or {@link CoordinatorEffect.Refused}, unless the limit is unchanged.
      *
      * @param bitsPerSecond 0 for no limit
      */
-    public List<CoordinatorEffect> limit(long nowNanos, TransferId id, long bitsPerSecond) {
+    public List<CoordinatorEffect> setRateLimit(long nowNanos, TransferId id, long bitsPerSecond) {
         TransferRecord transfer = transfers.get(id);
         if (transfer == null || !transfer.isSource) {
             lifecycle.refuse(id, "only the source of a running transfer can limit it");
@@ -471,10 +472,10 @@ public final class TransferCoordinator {
     }
 
     /** Distributes the signature that the source has made after reading all of its content. */
-    public List<CoordinatorEffect> signed(long nowNanos, TransferId id, TransferSignature signature) {
+    public List<CoordinatorEffect> distributeSignature(long nowNanos, TransferId id, TransferSignature signature) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null && transfer.isSource) {
-            lifecycle.signed(transfer, signature, null);
+            lifecycle.addSignature(transfer, signature, null);
         }
         return update(nowNanos);
     }
@@ -495,10 +496,10 @@ public final class TransferCoordinator {
 
     /** Handles a finished planning job, which the shell has run in response to {@link CoordinatorEffect.MakePlan}. */
     public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
-        return update(nowNanos, id, transfer -> planning.made(transfer, job, nowNanos));
+        return update(nowNanos, id, transfer -> planning.jobFinished(transfer, job, nowNanos));
     }
 
-    /** Begins this node's departure from the group. The response is {@link CoordinatorEffect.MayLeave}. */
+    /** Begins this node's departure from the group. The response is {@link CoordinatorEffect.ReadyToLeave}. */
     public List<CoordinatorEffect> leave(long nowNanos) {
         leaving.begin(nowNanos);
         transfers.markAllDirty();
@@ -527,9 +528,9 @@ public final class TransferCoordinator {
             update(transfer);
             transfer.dueNanos = nextWakeNanos(transfer);
         }
-        lifecycle.makeRoom(nowNanos);
+        lifecycle.freeQuota(nowNanos);
         leaving.update(nowNanos);
-        transfers.takeChanged(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
+        transfers.takeChangedResults(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
         return effects.take();
     }
 
@@ -540,30 +541,30 @@ public final class TransferCoordinator {
         }
         List<NodeId> silent = transfer.results.takeSilent(nowNanos);
         if (!silent.isEmpty()) {
-            lifecycle.missed(transfer, silent);
+            lifecycle.askRootAbout(transfer, silent);
         }
         transfer.checkConnectivity(nowNanos);
         transfer.watchOrphan(nowNanos, roster::canRelay);
         transfer.scheduleEnd(nowNanos);
-        if (transfer.overdue(nowNanos).isPresent()
+        if (transfer.endMessageIfDue(nowNanos).isPresent()
                 && (lifecycle.sparesActive(transfer) || lifecycle.awaitsSupply(transfer))) {
             transfer.prolong(nowNanos);
         }
-        Optional<TransferMessage.Ended> endMessage = transfer.overdue(nowNanos);
+        Optional<TransferMessage.Ended> endMessage = transfer.endMessageIfDue(nowNanos);
         if (endMessage.isPresent()) {
             lifecycle.end(endMessage.get(), null);
             return;
         }
-        transfer.announceChange();
-        transfer.announceAgain(nowNanos);
+        transfer.announceIfSourceMoved();
+        transfer.retryAnnouncements(nowNanos);
         planning.update(transfer, neighbourhood.starved, nowNanos);
-        transfer.dial(
+        transfer.dialIfDue(
                 nowNanos,
                 (peer, address) ->
                         effects.add(new CoordinatorEffect.OpenBulkLink(transfer.header.id(), peer, address)));
         transfer.sendResults(nowNanos);
         transfer.acknowledgeLeaves(nowNanos);
-        if (transfer.results.takeRefusal()) {
+        if (transfer.results.takeOverflowWarning()) {
             effects.add(new CoordinatorEffect.Refused(
                     transfer.header.id(),
                     "cannot track the results of more than " + settings.membersMax()
@@ -576,7 +577,7 @@ public final class TransferCoordinator {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
         wake = Math.min(wake, Math.min(transfers.nextChangedNanos(), slots.nextWakeNanos()));
-        for (TransferRecord transfer : transfers.view()) {
+        for (TransferRecord transfer : transfers.readOnlyView()) {
             wake = Math.min(wake, transfer.isDirty() ? nextWakeNanos(transfer) : transfer.dueNanos);
         }
         return wake;
@@ -587,7 +588,7 @@ public final class TransferCoordinator {
     }
 
     /** Returns an epoch that is higher than that of any lease of the key that this node knows. */
-    public long nextGrant(String key) {
+    public long nextLeaseEpoch(String key) {
         return leases.lastGrant(key) + 1;
     }
 
@@ -603,7 +604,7 @@ public final class TransferCoordinator {
     public boolean isPlanned(TransferId id, NodeId member) {
         TransferRecord transfer = transfers.get(id);
         return transfer != null
-                && (transfer.routes.newest != null || peer(id, member).isPresent());
+                && (transfer.routes.newestPlan != null || peer(id, member).isPresent());
     }
 
     /**
@@ -626,7 +627,7 @@ public final class TransferCoordinator {
      * or for members' results.
      */
     public boolean isUnderWay() {
-        for (TransferRecord transfer : transfers.view()) {
+        for (TransferRecord transfer : transfers.readOnlyView()) {
             if (transfer.results.isUnderWay()) {
                 return true;
             }

@@ -50,7 +50,7 @@ public sealed interface TransferMessage {
         private static final int TRACE_CHARS_MAX = 128;
 
         public Announce {
-            trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
+            trace = trace.filter(traceParent -> traceParent.length() <= TRACE_CHARS_MAX);
         }
 
         public Announce(
@@ -62,8 +62,8 @@ public sealed interface TransferMessage {
             this(header, sourceBelow, complete, limit, content, Optional.empty(), Optional.empty());
         }
 
-        public Announce tracedAs(Optional<String> part) {
-            return new Announce(header, sourceBelow, complete, limit, content, part, sparesEarlier);
+        public Announce withTrace(Optional<String> traceParent) {
+            return new Announce(header, sourceBelow, complete, limit, content, traceParent, sparesEarlier);
         }
 
         @Override
@@ -86,7 +86,7 @@ public sealed interface TransferMessage {
         private static final int CAUSE_CHARS_MAX = 64;
 
         public Ended {
-            reason = UntrustedText.reason(reason);
+            reason = UntrustedText.sanitiseReason(reason);
             cause = cause.filter(code -> code.length() <= CAUSE_CHARS_MAX);
         }
 
@@ -196,7 +196,7 @@ public sealed interface TransferMessage {
     /**
      * Reports how many bytes of the file have been received and verified. The number is a sum over the sender and all
      * members whose path to the source leads through the sender. Sent only in a transfer that has enough members for
-     * {@link ResultReports#sumProgress} to enable these sums.
+     * {@link ResultReports#enableSumsIfLarge} to enable these sums.
      */
     record Progress(TransferId id, long verifiedBytes) implements TransferMessage {
         public Progress {
@@ -333,7 +333,7 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Offers the lease of a slow download to one of its recipients; see {@link Handovers}. The message travels along
+     * Offers the lease of a slow download to one of its recipients; see {@link LeaseHandovers}. The message travels along
      * the tree from the download's source to that member, and has no response.
      *
      * @param grant the epoch of the offered lease

@@ -99,7 +99,7 @@ public record TransferOutcome(
     }
 
     /** Returns a copy in which these members are {@link #absent}, unless they have a result. */
-    public TransferOutcome expecting(List<String> members) {
+    public TransferOutcome withExpectedMembers(List<String> members) {
         if (members.isEmpty()) {
             return this;
         }

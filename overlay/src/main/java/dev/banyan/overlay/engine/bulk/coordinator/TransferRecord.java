@@ -42,7 +42,7 @@ final class TransferRecord {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     /** The tree neighbours that have announced the transfer. */
-    private final TreeMap<NodeId, Partner> partners = new TreeMap<>();
+    private final TreeMap<NodeId, AnnouncingNeighbour> announcingNeighbours = new TreeMap<>();
     /**
      * The addresses of the peers that this node dials because of the plan: stripe parents, their backups, pull peers,
      * and children that cannot dial this node.
@@ -51,7 +51,7 @@ final class TransferRecord {
     /** The current upstream of each stripe: the planned parent or its backup. */
     List<Optional<NodeId>> upstreams = List.of();
     /** Whether this node has begun to pull, and therefore also dials its pull peers. */
-    boolean pulls;
+    boolean isPulling;
 
     /**
      * The latest known pull peers. The root lists them in a route only if this node has asked for them. The list is
@@ -88,7 +88,7 @@ final class TransferRecord {
      * Monitors the recipients while this node is the root and the source is not in the group; otherwise null. Always
      * null for a download, because the root then assigns the download to another member.
      */
-    private @Nullable OrphanWatch orphan;
+    private @Nullable OrphanWatch orphanWatch;
 
     final RouteState routes = new RouteState();
     final LinkTimeout linkTimeout;
@@ -98,7 +98,7 @@ final class TransferRecord {
     Routing routing;
 
     /** The names of a selection's recipients; known only to the source, the root and the members on the path between them. */
-    final TreeSet<String> selected = new TreeSet<>();
+    final TreeSet<String> selectedNames = new TreeSet<>();
 
     /** The whole plan in force; null before there is one, and if this node receives only its route. */
     @Nullable
@@ -107,20 +107,20 @@ final class TransferRecord {
     /** At the source: the {@link TransferEndCause} that is sent to the members when the transfer ends. */
     Optional<String> endCause = Optional.empty();
     /** The members of this node's subtree, including this node, that have joined the download. */
-    final TreeSet<NodeId> joined = new TreeSet<>();
+    final TreeSet<NodeId> joinedMembers = new TreeSet<>();
 
     /** For each neighbour that has not been sent the whole plan yet, the index of the next seat to send. */
     final TreeMap<NodeId, Integer> unsentPlanSeats = new TreeMap<>();
 
-    /** Neighbours that connected while {@link #arriving} was incomplete, and so have missed parts of it. */
-    final TreeSet<NodeId> planMissed = new TreeSet<>();
+    /** Neighbours that connected while {@link #arrivingPlan} was incomplete, and so have missed parts of it. */
+    final TreeSet<NodeId> neighboursMissingPlanParts = new TreeSet<>();
 
     /** The parts received so far of a plan that is newer than {@link #plan}; null if no such plan is arriving. */
     @Nullable
-    PlanParts arriving;
+    PlanParts arrivingPlan;
 
     /** The transfer's rates in the last measurement window, which ended at {@link #measuredNanos}. */
-    AccessRate measured = AccessRate.UNKNOWN;
+    AccessRate measuredRate = AccessRate.UNKNOWN;
 
     long measuredNanos;
     boolean firstWindowEnded;
@@ -156,7 +156,7 @@ final class TransferRecord {
 
     /**
      * At the source: the time by which the offer must end because a later transfer has replaced this one on some
-     * recipients; see {@link #spared}.
+     * recipients; see {@link #markSpared}.
      */
     private long sparedUntilNanos = TreeProtocol.NEVER;
 
@@ -181,26 +181,26 @@ final class TransferRecord {
      */
     private long sourceGoneNanos = TreeProtocol.NEVER;
     /** The time since which this node has had nothing more to receive, and only offers or forwards the transfer. */
-    private long idleNanos = TreeProtocol.NEVER;
+    private long idleSinceNanos = TreeProtocol.NEVER;
 
-    private static final class Partner {
+    private static final class AnnouncingNeighbour {
         final LinkRole role;
         boolean sourceBelow;
         /** Whether the neighbour had the whole file when it announced the transfer. */
         boolean complete;
 
-        Partner(LinkRole role) {
+        AnnouncingNeighbour(LinkRole role) {
             this.role = role;
         }
     }
 
-    /** Creates the record of a new transfer. At the source, {@code changed} is called when the outcome changes. */
+    /** Creates the record of a new transfer. At the source, {@code onOutcomeChanged} is called when the outcome changes. */
     TransferRecord(
             Neighbourhood neighbourhood,
             TransferHeader header,
             TransferLimit limit,
             CoordinatorSettings settings,
-            Runnable changed) {
+            Runnable onOutcomeChanged) {
         this.neighbourhood = neighbourhood;
         this.header = header;
         this.isSource = header.source().equals(neighbourhood.self);
@@ -210,14 +210,14 @@ final class TransferRecord {
         this.linkTimeout = new LinkTimeout(header.fileBytes());
         this.results = new ResultReports(neighbourhood.self, header, settings, () -> {
             linkTimeout.restart();
-            changed.run();
+            onOutcomeChanged.run();
         });
         this.reannounceDelayNanos = settings.redialMax().toNanos();
         this.planSource = header.source();
         this.schedule = newSchedule(header, settings);
         this.announcedSourceBelow = isSource;
         if (isSource && header.recipients().isSelection()) {
-            selected.addAll(header.recipients().members());
+            selectedNames.addAll(header.recipients().members());
         }
     }
 
@@ -247,7 +247,7 @@ final class TransferRecord {
     void release() {
         takesPart = false;
         released = true;
-        results.release();
+        results.stopReporting();
         plannedPeers.clear();
         redials.clear();
     }
@@ -257,7 +257,7 @@ final class TransferRecord {
      * than its source joins it.
      */
     boolean needsPlan() {
-        boolean hasRecipients = header.kind().distribution().namesRecipients() || !joined.isEmpty();
+        boolean hasRecipients = header.kind().distribution().namesRecipients() || !joinedMembers.isEmpty();
         return header.isPlanned()
                 && knowsRecipients()
                 && (hasRecipients || planVersion().isPresent());
@@ -268,26 +268,26 @@ final class TransferRecord {
      * on a node other than the root, because such a node need not know all recipients.
      */
     boolean involves(NodeId member) {
-        return header.involves(member) || joined.contains(member) || selected.contains(member.name());
+        return header.involves(member) || joinedMembers.contains(member) || selectedNames.contains(member.name());
     }
 
     /** Whether this node knows the recipients. This is false only for a selection whose names have not all arrived. */
     boolean knowsRecipients() {
         return !header.recipients().isSelection()
-                || selected.size() >= header.recipients().size();
+                || selectedNames.size() >= header.recipients().size();
     }
 
     /**
      * Returns a test of whether a member belongs to the selection. Any thread may use the test once {@link
      * #knowsRecipients} holds, because the names are final then.
      */
-    Predicate<NodeId> recipientTest() {
-        return member -> selected.contains(member.name());
+    Predicate<NodeId> selectionTest() {
+        return member -> selectedNames.contains(member.name());
     }
 
     /** The version of the newest plan that this node knows of. */
     Optional<StripePlan.Version> planVersion() {
-        return Optional.ofNullable(routes.newest)
+        return Optional.ofNullable(routes.newestPlan)
                 .map(PlanPiece::version)
                 .or(() -> Optional.ofNullable(plan).map(StripePlan::version));
     }
@@ -298,7 +298,7 @@ final class TransferRecord {
 
     /** Whether the neighbour has announced the transfer. */
     boolean isKnownTo(NodeId peer) {
-        return partners.containsKey(peer);
+        return announcingNeighbours.containsKey(peer);
     }
 
     void announce(NodeId peer) {
@@ -323,7 +323,7 @@ final class TransferRecord {
     }
 
     /** Announces the transfer again if {@link #sourceBelow} has changed, because that decides where results go. */
-    void announceChange() {
+    void announceIfSourceMoved() {
         boolean below = sourceBelow();
         if (below != announcedSourceBelow) {
             announcedSourceBelow = below;
@@ -335,8 +335,8 @@ final class TransferRecord {
      * Repeats the announcement, with exponential backoff, to neighbours that have not announced the transfer
      * themselves. Those neighbours may have rejected the transfer because they had reached their limit on concurrent transfers.
      */
-    void announceAgain(long nowNanos) {
-        if (partners.size() == neighbourhood.peers().size()) {
+    void retryAnnouncements(long nowNanos) {
+        if (announcingNeighbours.size() == neighbourhood.peers().size()) {
             reannounceNanos = TreeProtocol.NEVER;
             reannounceDelayNanos = settings.redialMax().toNanos();
         } else if (reannounceNanos == TreeProtocol.NEVER) {
@@ -345,7 +345,7 @@ final class TransferRecord {
             reannounceDelayNanos = Backoff.doubled(reannounceDelayNanos, 1);
             reannounceNanos = nowNanos + reannounceDelayNanos;
             for (NodeId peer : neighbourhood.peers()) {
-                if (!partners.containsKey(peer)) {
+                if (!announcingNeighbours.containsKey(peer)) {
                     inlinePeers.remove(peer);
                     announce(peer);
                 }
@@ -357,7 +357,7 @@ final class TransferRecord {
         if (message.content().isPresent()) {
             inlinePeers.add(peer);
         }
-        Partner before = partners.get(peer);
+        AnnouncingNeighbour before = announcingNeighbours.get(peer);
         boolean isRepeated = before != null && before.sourceBelow == message.sourceBelow();
         if (isRepeated && message.content().isEmpty() && !message.complete()) {
             // A peer that lacks the file repeats its announcement to request a bulk link; see wantLinks and
@@ -365,9 +365,10 @@ final class TransferRecord {
             inlinePeers.remove(peer);
             redial(peer).ifPresent(Redial::resume);
         }
-        Partner partner = partners.computeIfAbsent(peer, node -> new Partner(role));
-        partner.sourceBelow = message.sourceBelow();
-        partner.complete = message.complete();
+        AnnouncingNeighbour neighbour =
+                announcingNeighbours.computeIfAbsent(peer, node -> new AnnouncingNeighbour(role));
+        neighbour.sourceBelow = message.sourceBelow();
+        neighbour.complete = message.complete();
     }
 
     /**
@@ -389,21 +390,23 @@ final class TransferRecord {
      * announcement, so that the neighbours that are responsible for dialling reopen their links.
      */
     void wantLinks() {
-        results.loseFile();
+        results.markFileLost();
         inlinePeers.clear();
         redials.values().forEach(Redial::resume);
-        partners.keySet().forEach(this::announce);
+        announcingNeighbours.keySet().forEach(this::announce);
     }
 
     /** Forgets a peer that is no longer a tree neighbour, and returns whether its bulk links should be closed. */
-    boolean lose(NodeId peer) {
+    boolean removeNeighbour(NodeId peer) {
         inlinePeers.remove(peer);
         unsentPlanSeats.remove(peer);
-        planMissed.remove(peer);
-        results.lose(peer);
+        neighboursMissingPlanParts.remove(peer);
+        results.removeNeighbour(peer);
         // Keep the bulk link if the peer is an upstream, even if the peer opened that link. This node switches to the
         // backup only when the link fails, so closing it here would leave the stripe without a sender.
-        return partners.remove(peer) != null && forget(peer) && !upstreams.contains(Optional.of(peer));
+        return announcingNeighbours.remove(peer) != null
+                && discardDialStateIfUnused(peer)
+                && !upstreams.contains(Optional.of(peer));
     }
 
     /** Sends any due results and the due {@link ProgressSum} to the neighbour towards the source. */
@@ -416,22 +419,22 @@ final class TransferRecord {
                 (peer, bytes) -> neighbourhood.send(peer, new TransferMessage.Progress(header.id(), bytes)));
     }
 
-    void received(NodeId from, TransferMessage.Results message, long nowNanos) {
+    void resultsReceived(NodeId from, TransferMessage.Results message, long nowNanos) {
         boolean towardsSource = towardsSource().filter(from::equals).isPresent();
         results.received(from, towardsSource, message.entries(), nowNanos);
         if (message.rosterCovered()) {
-            results.coverRoster();
+            results.markRosterCovered();
         }
     }
 
     /** Acknowledges the results of leaving members, once the source has received them or counts as gone. */
     void acknowledgeLeaves(long nowNanos) {
         boolean sourceGone = nowNanos >= sourceGoneNanos;
-        Map<NodeId, List<ResultEntry>> answers = results.takeAnswers(sourceGone);
+        Map<NodeId, List<ResultEntry>> answers = results.takeLeaveAcknowledgements(sourceGone);
         while (!answers.isEmpty()) {
             answers.forEach(
                     (to, entries) -> neighbourhood.send(to, new TransferMessage.Results(header.id(), entries, false)));
-            answers = results.takeAnswers(sourceGone);
+            answers = results.takeLeaveAcknowledgements(sourceGone);
         }
     }
 
@@ -451,8 +454,8 @@ final class TransferRecord {
                     && !upstreams.stream().allMatch(this::isUsable));
         } else if (linkTimeout.advance(
                 nowNanos,
-                routing != null && !partners.isEmpty() && results.awaitsOnlyMembers(),
-                results::isUnderWayAt)) {
+                routing != null && !announcingNeighbours.isEmpty() && results.awaitsOnlyMembers(),
+                results::isUnfinishedRecipient)) {
             linkTimeout
                     .expire(results.outcome(), wentInline, lostUpstreams)
                     .forEach(failure -> results.merge(failure, nowNanos));
@@ -473,15 +476,15 @@ final class TransferRecord {
      * Starts the dials that are due. {@code dialler} receives the peer and its address. The address is empty if this
      * node dials the peer as its parent in the group's tree.
      */
-    void dial(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
-        for (NodeId peer : partners.keySet()) {
+    void dialIfDue(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
+        for (NodeId peer : announcingNeighbours.keySet()) {
             if (isLinkedAsNeighbour(peer)) {
-                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty()));
+                dialIfDue(peer, nowNanos, () -> dialler.accept(peer, Optional.empty()));
             }
         }
         plannedPeers.forEach((peer, address) -> {
             if (!isLinkedAsNeighbour(peer)) {
-                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
+                dialIfDue(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
             }
         });
     }
@@ -490,18 +493,18 @@ final class TransferRecord {
     private boolean isLinkedAsNeighbour(NodeId peer) {
         return !header.isOpen()
                 && !header.recipients().isSelection()
-                && partners.containsKey(peer)
+                && announcingNeighbours.containsKey(peer)
                 && header.involves(peer)
                 && header.involves(neighbourhood.self);
     }
 
-    private void dial(NodeId peer, long nowNanos, Runnable dialler) {
-        if (!dials(peer)) {
+    private void dialIfDue(NodeId peer, long nowNanos, Runnable dialler) {
+        if (!shouldDial(peer)) {
             return;
         }
         Redial redial = redials.computeIfAbsent(peer, node -> new Redial());
         if (redial.isDue(nowNanos)) {
-            redial.dialled();
+            redial.dialStarted();
             dialler.run();
         }
     }
@@ -511,17 +514,17 @@ final class TransferRecord {
      * chunks from the other. Any other peer is dialled only if it is in {@link #plannedPeers}. A recipient that has
      * the whole file dials such a peer only if it must send chunks to that peer.
      */
-    private boolean dials(NodeId peer) {
+    private boolean shouldDial(NodeId peer) {
         if (!takesPart) {
             return false;
         }
-        Partner partner = partners.get(peer);
-        if (partner == null || !isLinkedAsNeighbour(peer)) {
+        AnnouncingNeighbour neighbour = announcingNeighbours.get(peer);
+        if (neighbour == null || !isLinkedAsNeighbour(peer)) {
             return plannedPeers.containsKey(peer)
                     && (isSource || !results.hasFile() || isAlsoChild(peer) || isDialledChild(peer));
         }
-        boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
-        return partner.role == LinkRole.PARENT && !nothingToCarry;
+        boolean nothingToCarry = inlinePeers.contains(peer) || (neighbour.complete && results.hasFile());
+        return neighbour.role == LinkRole.PARENT && !nothingToCarry;
     }
 
     /** Whether the plan requires this node to dial that child, because the child cannot dial this node. */
@@ -541,9 +544,9 @@ final class TransferRecord {
         long next =
                 Math.min(Math.min(deadlineNanos(), reannounceNanos), results.nextWakeNanos(towardsSource(), nowNanos));
         next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
-        next = orphan == null ? next : Math.min(next, Math.max(nowNanos, orphan.nextWakeNanos()));
+        next = orphanWatch == null ? next : Math.min(next, Math.max(nowNanos, orphanWatch.nextWakeNanos()));
         for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
-            if (dials(redial.getKey())) {
+            if (shouldDial(redial.getKey())) {
                 next = Math.min(next, redial.getValue().nextWakeNanos());
             }
         }
@@ -561,8 +564,8 @@ final class TransferRecord {
      *
      * @return whether the bulk links to the peer should be closed
      */
-    boolean forget(NodeId peer) {
-        boolean unwanted = !partners.containsKey(peer) && !plannedPeers.containsKey(peer);
+    boolean discardDialStateIfUnused(NodeId peer) {
+        boolean unwanted = !announcingNeighbours.containsKey(peer) && !plannedPeers.containsKey(peer);
         if (unwanted) {
             redials.remove(peer);
         }
@@ -571,7 +574,8 @@ final class TransferRecord {
 
     /** Whether this node is the source or the source is in its subtree, according to its children's announcements. */
     private boolean sourceBelow() {
-        return isSource || partners.values().stream().anyMatch(p -> p.role == LinkRole.CHILD && p.sourceBelow);
+        return isSource
+                || announcingNeighbours.values().stream().anyMatch(p -> p.role == LinkRole.CHILD && p.sourceBelow);
     }
 
     /** Returns the neighbour towards the source: the child whose subtree contains the source, or else the parent. */
@@ -579,14 +583,14 @@ final class TransferRecord {
         if (isSource) {
             return Optional.empty();
         }
-        Optional<NodeId> child = firstPartner(LinkRole.CHILD, true);
-        return child.isPresent() ? child : firstPartner(LinkRole.PARENT, false);
+        Optional<NodeId> child = firstAnnouncingNeighbour(LinkRole.CHILD, true);
+        return child.isPresent() ? child : firstAnnouncingNeighbour(LinkRole.PARENT, false);
     }
 
-    private Optional<NodeId> firstPartner(LinkRole role, boolean onlySourceBelow) {
-        for (var partner : partners.entrySet()) {
-            if (partner.getValue().role == role && (!onlySourceBelow || partner.getValue().sourceBelow)) {
-                return Optional.of(partner.getKey());
+    private Optional<NodeId> firstAnnouncingNeighbour(LinkRole role, boolean onlySourceBelow) {
+        for (var neighbour : announcingNeighbours.entrySet()) {
+            if (neighbour.getValue().role == role && (!onlySourceBelow || neighbour.getValue().sourceBelow)) {
+                return Optional.of(neighbour.getKey());
             }
         }
         return Optional.empty();
@@ -594,7 +598,7 @@ final class TransferRecord {
 
     /**
      * Schedules the end of the offer. Once the source has the results of all members, the file stays on offer for the
-     * period that {@code TransferKind.offerTime} derives from {@code banyan.bulk.keep}. {@link #spared} can shorten
+     * period that {@code TransferKind.offerDuration} derives from {@code banyan.bulk.keep}. {@link #markSpared} can shorten
      * that period, and {@link #prolong} can extend it. A member that joins during the period can finish receiving even
      * after the period has ended. Such a member does not restart the period, because otherwise no offer would end in a
      * group that members keep joining. Downloads are the exception: each new recipient restarts the period. If the
@@ -604,14 +608,14 @@ final class TransferRecord {
      */
     void scheduleEnd(long nowNanos) {
         if (!isSource) {
-            idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
+            idleSinceNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleSinceNanos, nowNanos);
             return;
         }
         if (!results.isComplete()) {
             endNanos = TreeProtocol.NEVER;
         } else if (endNanos == TreeProtocol.NEVER) {
             completedNanos = header.isOpen() ? nowNanos : Math.min(completedNanos, nowNanos);
-            endNanos = results.hasFailed() ? nowNanos : Math.max(nowNanos, completedNanos + keepNanos());
+            endNanos = results.hasSourceFailed() ? nowNanos : Math.max(nowNanos, completedNanos + offerPeriodNanos());
         }
     }
 
@@ -620,13 +624,13 @@ final class TransferRecord {
      * offer. If the offer outlasted the later transfer, a member that has lost its state could receive the older file
      * and overwrite the newer one.
      */
-    void spared(long nowNanos) {
-        sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + keepNanos());
+    void markSpared(long nowNanos) {
+        sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + offerPeriodNanos());
         markDirty();
     }
 
-    private long keepNanos() {
-        return header.kind().offerTime(settings.keep()).toNanos();
+    private long offerPeriodNanos() {
+        return header.kind().offerDuration(settings.keep()).toNanos();
     }
 
     /**
@@ -636,17 +640,17 @@ final class TransferRecord {
      *
      * @param isInGroup whether the source is in the group; also true if this node is not the root and cannot know
      */
-    void noteSource(boolean isInGroup, long nowNanos) {
+    void setSourceInGroup(boolean isInGroup, long nowNanos) {
         if (isSource) {
             return;
         }
         if (isInGroup) {
-            orphan = null;
+            orphanWatch = null;
             endNanos = TreeProtocol.NEVER;
             sourceGoneNanos = TreeProtocol.NEVER;
         } else if (endNanos == TreeProtocol.NEVER) {
             endNanos = nowNanos + settings.orphanKeep().toNanos();
-            orphan = header.isOpen() ? null : new OrphanWatch(header, results, settings, nowNanos);
+            orphanWatch = header.isOpen() ? null : new OrphanWatch(header, results, settings, nowNanos);
             // The source does not count as gone at once, because it may still be attaching to a new root.
             sourceGoneNanos =
                     Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos());
@@ -659,7 +663,7 @@ final class TransferRecord {
      * disconnection.
      */
     void supplierDisconnected(long nowNanos) {
-        noteSource(false, nowNanos);
+        setSourceInGroup(false, nowNanos);
         if (!neighbourhood.starved) {
             sourceGoneNanos =
                     Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_TIMEOUT_DIVISOR);
@@ -669,19 +673,19 @@ final class TransferRecord {
     /** Runs the {@link OrphanWatch}, and restarts planning if a stand-in replaces the source or the source returns. */
     void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
         NodeId from = header.source();
-        if (orphan != null) {
-            orphan.check(nowNanos, nowNanos >= sourceGoneNanos, canRelay);
-            from = orphan.standIn().orElse(from);
+        if (orphanWatch != null) {
+            orphanWatch.check(nowNanos, nowNanos >= sourceGoneNanos, canRelay);
+            from = orphanWatch.standIn().orElse(from);
         }
         if (!from.equals(planSource)) {
             planSource = from;
-            schedule = newSchedule(header.plannedFrom(from), settings);
+            schedule = newSchedule(header.withSourceForPlanning(from), settings);
         }
     }
 
     /** At the root: whether recipients are still finishing the transfer without its source. */
     boolean isFinishingWithoutSource(long nowNanos) {
-        return orphan != null && nowNanos < orphan.activeUntilNanos();
+        return orphanWatch != null && nowNanos < orphanWatch.activeUntilNanos();
     }
 
     void sourceLeft(long nowNanos) {
@@ -696,15 +700,15 @@ final class TransferRecord {
      */
     private long deadlineNanos() {
         long deadline = Math.max(prolongedUntilNanos, regularDeadlineNanos());
-        if (orphan == null) {
+        if (orphanWatch == null) {
             return deadline;
         }
-        return orphan.isAbandoned() ? sourceGoneNanos : Math.max(deadline, orphan.activeUntilNanos());
+        return orphanWatch.isAbandoned() ? sourceGoneNanos : Math.max(deadline, orphanWatch.activeUntilNanos());
     }
 
     /** Postpones the end of the transfer until {@code banyan.bulk.lost-patience} from now, unless the source has failed. */
     void prolong(long nowNanos) {
-        if (!results.hasFailed()) {
+        if (!results.hasSourceFailed()) {
             prolongedUntilNanos = nowNanos + settings.lostPatience().toNanos();
         }
     }
@@ -713,8 +717,8 @@ final class TransferRecord {
         if (isSource) {
             return results.isComplete() ? Math.min(endNanos, sparedUntilNanos) : endNanos;
         }
-        boolean isOffered = idleNanos != TreeProtocol.NEVER && !header.isOpen();
-        return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
+        boolean isOffered = idleSinceNanos != TreeProtocol.NEVER && !header.isOpen();
+        return isOffered ? Math.max(endNanos, idleSinceNanos + offerPeriodNanos()) : endNanos;
     }
 
     /**
@@ -729,7 +733,7 @@ final class TransferRecord {
     }
 
     /** Returns the message that ends the transfer, if its deadline has passed. */
-    Optional<TransferMessage.Ended> overdue(long nowNanos) {
+    Optional<TransferMessage.Ended> endMessageIfDue(long nowNanos) {
         if (nowNanos < deadlineNanos()) {
             return Optional.empty();
         }

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
  */
 final class Upstreams {
     private final Neighbourhood neighbourhood;
-    private final Lifecycle lifecycle;
+    private final TransferLifecycle lifecycle;
     private final DialReports reports;
     private final Consumer<CoordinatorEffect> effects;
 
     Upstreams(
             Neighbourhood neighbourhood,
-            Lifecycle lifecycle,
+            TransferLifecycle lifecycle,
             DialReports reports,
             Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
@@ -37,9 +37,9 @@ final class Upstreams {
         transfer.failedDials.keySet().removeIf(failed -> routing.peer(failed).isEmpty());
         if (!transfer.takesPart && !transfer.released) {
             if (selected && transfer.header.recipients().isSelection()) {
-                lifecycle.select(transfer);
+                lifecycle.joinAsSelectedRecipient(transfer);
             } else if (routing.seated()) {
-                lifecycle.relay(transfer);
+                lifecycle.joinAsRelay(transfer);
             }
         }
         choosePeers(transfer, routing, nowNanos);
@@ -52,7 +52,7 @@ final class Upstreams {
     void reached(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
         transfer.openLinks.merge(peer, 1, Integer::sum);
         if (dialled) {
-            reports.succeeded(transfer, peer);
+            reports.dialSucceeded(transfer, peer);
         }
         if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
             transfer.reachedPeers.add(peer);
@@ -79,7 +79,7 @@ final class Upstreams {
      * Records a failed dial. The peer counts as lost unless a link to it is open, for example because the peer has
      * dialled this node.
      */
-    void unreachable(TransferRecord transfer, NodeId peer, long nowNanos) {
+    void dialFailed(TransferRecord transfer, NodeId peer, long nowNanos) {
         boolean isOnlyForPulls =
                 transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
                         && !transfer.upstreams.contains(Optional.of(peer));
@@ -87,7 +87,7 @@ final class Upstreams {
         // that connection. The root would otherwise try the connection in a later plan.
         boolean suggestsFirewall = reports.isIsolated(transfer) && neighbourhood.role(peer) == null;
         if (suggestsFirewall || (transfer.plannedPeers.containsKey(peer) && !isOnlyForPulls)) {
-            reports.failed(transfer, peer, nowNanos);
+            reports.dialFailed(transfer, peer, nowNanos);
         }
         if (!transfer.openLinks.containsKey(peer)) {
             lost(transfer, peer, nowNanos);
@@ -105,7 +105,7 @@ final class Upstreams {
     }
 
     void addPullPeers(TransferRecord transfer, long nowNanos) {
-        transfer.pulls = true;
+        transfer.isPulling = true;
         refreshPeers(transfer, nowNanos);
     }
 
@@ -130,14 +130,14 @@ final class Upstreams {
             Optional<NodeId> parent = stripe < parents.size() ? parents.get(stripe) : Optional.empty();
             preferred.add(transfer.upstreams
                     .get(stripe)
-                    .filter(peer -> !isInOtherSite(routing, peer) || mayCross(transfer, routing, parent)));
+                    .filter(peer -> !isInOtherSite(routing, peer) || mayCrossSitesAtOnce(transfer, routing, parent)));
         }
-        effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), preferred));
+        effects.accept(new CoordinatorEffect.SetPlannedParents(transfer.header.id(), preferred));
     }
 
     /**
      * Whether this node may use an upstream in another site at once. If not, this node uses that upstream only after a
-     * timeout without progress (see {@code SiteBorder}). The delay avoids sending a stripe into a site twice, and
+     * timeout without progress (see {@code CrossSitePolicy}). The delay avoids sending a stripe into a site twice, and
      * applies in two cases.
      *
      * <p>First, a member that is not in the plan yet waits for the next plan, which sends the stripe into the site once
@@ -145,7 +145,7 @@ final class Upstreams {
      * root chooses another member to receive the stripe for the site. If the parent has not failed, the stripe still
      * enters the site as planned.
      */
-    private static boolean mayCross(TransferRecord transfer, Routing routing, Optional<NodeId> parent) {
+    private static boolean mayCrossSitesAtOnce(TransferRecord transfer, Routing routing, Optional<NodeId> parent) {
         boolean hasBroken = parent.filter(transfer.reachedPeers::contains)
                 .filter(transfer.lostUpstreams::contains)
                 .isPresent();
@@ -169,11 +169,12 @@ final class Upstreams {
         if (!transfer.isSource) {
             chooseParents(transfer, routing, nowNanos);
         } else if (!neighbourhood.self.isDialable()) {
-            routing.childrenToDial(transfer.lostUpstreams).forEach(child -> dial(transfer, routing, child));
+            routing.childrenToDialAsSource(transfer.lostUpstreams)
+                    .forEach(child -> addPlannedPeer(transfer, routing, child));
         }
-        routing.dialledChildren().forEach(child -> dial(transfer, routing, child));
+        routing.dialledChildren().forEach(child -> addPlannedPeer(transfer, routing, child));
         for (NodeId peer : before) {
-            if (transfer.forget(peer)) {
+            if (transfer.discardDialStateIfUnused(peer)) {
                 effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
             }
         }
@@ -195,15 +196,15 @@ final class Upstreams {
                     ? neighbourhood.self.compareTo(parent) < 0
                     : !transfer.avoidedUpstreams.contains(parent);
             if (dials && !routing.isDialledBy(parent)) {
-                dial(transfer, routing, parent);
+                addPlannedPeer(transfer, routing, parent);
             }
         }
         for (Optional<NodeId> upstream : transfer.upstreams) {
             upstream.filter(backup -> !parents.contains(backup) && !routing.isChild(backup))
-                    .ifPresent(backup -> dial(transfer, routing, backup));
+                    .ifPresent(backup -> addPlannedPeer(transfer, routing, backup));
         }
         Optional<List<Routing.Peer>> pullPeers =
-                transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
+                transfer.isPulling ? routing.pullPeers(transfer.header) : Optional.of(List.of());
         transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
         for (Routing.Peer peer : transfer.pullPeers) {
             if (!transfer.avoidedUpstreams.contains(peer.node())
@@ -212,7 +213,7 @@ final class Upstreams {
             }
         }
         if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
-            transfer.routes.askAt(nowNanos);
+            transfer.routes.scheduleRequest(nowNanos);
         } else if (pullPeers.isEmpty() && transfer.pullPeers.isEmpty()) {
             transfer.routes.askForPullPeers(nowNanos);
         }
@@ -222,7 +223,7 @@ final class Upstreams {
      * Adds a peer to those that this node dials. Skips peers that accept no connections. Also skips this node's own
      * identity from before a restart, which a plan may still name.
      */
-    private void dial(TransferRecord transfer, Routing routing, NodeId node) {
+    private void addPlannedPeer(TransferRecord transfer, Routing routing, NodeId node) {
         routing.peer(node)
                 .filter(peer -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
                 .ifPresent(peer -> transfer.plannedPeers.put(node, peer.dataAddress()));

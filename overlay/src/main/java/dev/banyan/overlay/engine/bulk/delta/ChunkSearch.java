@@ -23,28 +23,28 @@ public final class ChunkSearch {
 
     /** Reads the previous version. */
     @FunctionalInterface
-    public interface Reading<E extends Exception> {
+    public interface PreviousVersion<E extends Exception> {
         /** Reads exactly {@code length} bytes at {@code position} into {@code into}, starting at index {@code from}. */
         void read(long position, byte[] into, int from, int length) throws E;
     }
 
     /** Verifies the candidates whose checksums match. */
-    public interface Hit<E extends Exception> {
+    public interface CandidateVerifier<E extends Exception> {
         /**
          * Returns whether the bytes are the content of the chunk with index {@code chunk}; if so, the search for that
          * chunk ends.
          */
-        boolean isRight(int chunk, byte[] bytes, int from, int length) throws E;
+        boolean verify(int chunk, byte[] bytes, int from, int length) throws E;
 
         /**
-         * Reports that chunk {@code other} has the same checksums as the just verified chunk {@code right}, and so
+         * Reports that chunk {@code other} has the same checksums as the just verified chunk {@code verified}, and so
          * probably the same content. The search for {@code other} ends too.
          */
-        void alike(int right, int other);
+        void duplicate(int verified, int other);
     }
 
     private final int chunkBytes;
-    private final long earlierBytes;
+    private final long previousBytes;
     private final RollingSum rolling;
     private final int[] chunks;
     private final long[] sums;
@@ -52,11 +52,11 @@ public final class ChunkSearch {
      * A chained hash table of the wanted chunks by rolling sum. An entry is an index into {@link #chunks}; {@code
      * first} holds the first entry of each slot, and {@code next} each entry's successor.
      */
-    private final int[] first;
+    private final int[] slotHeads;
 
     private final int[] next;
     /** Chains the entries that have identical checksums. Only the head of each chain is in the hash table. */
-    private final int[] alike;
+    private final int[] duplicate;
 
     /**
      * A bit filter of the wanted chunks' rolling sums, like a Bloom filter with one hash. It is tested at every byte,
@@ -83,11 +83,11 @@ public final class ChunkSearch {
      * @param chunkBytes length of each of the chunks
      * @param chunks indexes of the chunks to find
      * @param sums their checksums, from {@link ChunkSums#of}
-     * @param earlierBytes length of the previous version
+     * @param previousBytes length of the previous version
      */
-    public ChunkSearch(int chunkBytes, int[] chunks, long[] sums, long earlierBytes) {
+    public ChunkSearch(int chunkBytes, int[] chunks, long[] sums, long previousBytes) {
         this.chunkBytes = chunkBytes;
-        this.earlierBytes = earlierBytes;
+        this.previousBytes = previousBytes;
         this.rolling = new RollingSum(chunkBytes);
         this.chunks = chunks.clone();
         this.sums = sums.clone();
@@ -95,12 +95,12 @@ public final class ChunkSearch {
         int bits = Math.max(FILTER_BITS_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(chunks.length) + 5);
         this.filterShift = Integer.SIZE - bits;
         this.filter = new long[1 << (bits - 6)];
-        this.first = new int[Integer.highestOneBit(Math.max(1, chunks.length)) * 2];
+        this.slotHeads = new int[Integer.highestOneBit(Math.max(1, chunks.length)) * 2];
         this.next = new int[chunks.length];
-        this.buffer = new byte[(int) Math.min(earlierBytes, (long) chunkBytes + PIECE_BYTES)];
-        this.alike = new int[chunks.length];
-        Arrays.fill(first, NONE);
-        Arrays.fill(alike, NONE);
+        this.buffer = new byte[(int) Math.min(previousBytes, (long) chunkBytes + PIECE_BYTES)];
+        this.duplicate = new int[chunks.length];
+        Arrays.fill(slotHeads, NONE);
+        Arrays.fill(duplicate, NONE);
         for (int entry = chunks.length - 1; entry >= 0; entry--) {
             add(entry);
         }
@@ -109,20 +109,20 @@ public final class ChunkSearch {
     private void add(int entry) {
         int rollingSum = rolling.ofCrc(ChunkSums.crc32c(sums[entry]));
         int slot = slot(rollingSum);
-        for (int other = first[slot]; other != NONE; other = next[other]) {
+        for (int other = slotHeads[slot]; other != NONE; other = next[other]) {
             if (sums[other] == sums[entry]) {
-                alike[entry] = alike[other];
-                alike[other] = entry;
+                duplicate[entry] = duplicate[other];
+                duplicate[other] = entry;
                 return;
             }
         }
         filter[rollingSum >>> filterShift >>> 6] |= 1L << (rollingSum >>> filterShift);
-        next[entry] = first[slot];
-        first[slot] = entry;
+        next[entry] = slotHeads[slot];
+        slotHeads[slot] = entry;
     }
 
     private int slot(int sum) {
-        return sum & (first.length - 1);
+        return sum & (slotHeads.length - 1);
     }
 
     /** Returns the number of bytes of the previous version that have been scanned. */
@@ -135,41 +135,41 @@ public final class ChunkSearch {
      *
      * @return whether both unscanned bytes and wanted chunks remain
      */
-    public <E extends Exception> boolean next(Reading<E> earlier, Hit<E> hit) throws E {
-        fill(earlier);
+    public <E extends Exception> boolean next(PreviousVersion<E> previous, CandidateVerifier<E> verifier) throws E {
+        fill(previous);
         if (filled < chunkBytes || wantedCount == 0) {
             return false;
         }
         int last = filled - chunkBytes;
         sum = rolling.of(buffer, windowStart);
         while (advanceToCandidate(last)) {
-            if (isChunk(hit)) {
+            if (takeWindowIfWanted(verifier)) {
                 windowStart += chunkBytes;
                 if (windowStart > last) {
                     break;
                 }
                 sum = rolling.of(buffer, windowStart);
             } else if (windowStart < last) {
-                sum = rolling.moved(sum, buffer[windowStart], buffer[windowStart + chunkBytes]);
+                sum = rolling.roll(sum, buffer[windowStart], buffer[windowStart + chunkBytes]);
                 windowStart++;
             } else {
                 windowStart++;
                 break;
             }
         }
-        return wantedCount > 0 && bufferOffset + windowStart + chunkBytes <= earlierBytes;
+        return wantedCount > 0 && bufferOffset + windowStart + chunkBytes <= previousBytes;
     }
 
     /** Moves the unscanned bytes to the start of the buffer, and fills the rest. */
-    private <E extends Exception> void fill(Reading<E> earlier) throws E {
+    private <E extends Exception> void fill(PreviousVersion<E> previous) throws E {
         int kept = Math.max(0, filled - windowStart);
         System.arraycopy(buffer, filled - kept, buffer, 0, kept);
         bufferOffset += windowStart;
         windowStart = 0;
         filled = kept;
-        int more = (int) Math.min(buffer.length - kept, earlierBytes - bufferOffset - kept);
+        int more = (int) Math.min(buffer.length - kept, previousBytes - bufferOffset - kept);
         if (more > 0) {
-            earlier.read(bufferOffset + kept, buffer, kept, more);
+            previous.read(bufferOffset + kept, buffer, kept, more);
             filled += more;
         }
     }
@@ -191,7 +191,7 @@ public final class ChunkSearch {
                 windowStart = last + 1;
                 return false;
             }
-            moved = rolling.moved(moved, bytes[from], bytes[from + ahead]);
+            moved = rolling.roll(moved, bytes[from], bytes[from + ahead]);
             from++;
         }
         windowStart = from;
@@ -200,22 +200,22 @@ public final class ChunkSearch {
     }
 
     /** Whether the window is a wanted chunk. If so, removes the chunk and its duplicates from the search. */
-    private <E extends Exception> boolean isChunk(Hit<E> hit) throws E {
+    private <E extends Exception> boolean takeWindowIfWanted(CandidateVerifier<E> verifier) throws E {
         int slot = slot(sum);
         int before = NONE;
-        for (int entry = first[slot]; entry != NONE; before = entry, entry = next[entry]) {
+        for (int entry = slotHeads[slot]; entry != NONE; before = entry, entry = next[entry]) {
             boolean same = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
             if (same
                     && crc32() == ChunkSums.crc32(sums[entry])
-                    && hit.isRight(chunks[entry], buffer, windowStart, chunkBytes)) {
+                    && verifier.verify(chunks[entry], buffer, windowStart, chunkBytes)) {
                 if (before == NONE) {
-                    first[slot] = next[entry];
+                    slotHeads[slot] = next[entry];
                 } else {
                     next[before] = next[entry];
                 }
                 wantedCount--;
-                for (int other = alike[entry]; other != NONE; other = alike[other]) {
-                    hit.alike(chunks[entry], chunks[other]);
+                for (int other = duplicate[entry]; other != NONE; other = duplicate[other]) {
+                    verifier.duplicate(chunks[entry], chunks[other]);
                     wantedCount--;
                 }
                 return true;

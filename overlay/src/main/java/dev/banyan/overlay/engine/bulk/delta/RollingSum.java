@@ -11,25 +11,25 @@ import java.util.zip.CRC32C;
  */
 final class RollingSum {
     private static final int POLYNOMIAL = 0x82F63B78;
-    private static final int[] ENTER = enterTable();
+    private static final int[] ENTER_TABLE = enterTable();
 
     private final int windowBytes;
     /** The standard CRC32C of a window of zeros. For any window, the standard CRC32C XOR this value is the rolling sum. */
-    private final int ofZeros;
+    private final int crcOfZeroWindow;
     /** For each byte value, its contribution to the sum when it has just left the window. */
-    private final int[] leave = new int[256];
+    private final int[] leaveTable = new int[256];
 
     RollingSum(int windowBytes) {
         this.windowBytes = windowBytes;
-        ofZeros = crc(new byte[windowBytes], windowBytes);
+        crcOfZeroWindow = crc(new byte[windowBytes], windowBytes);
         byte[] window = new byte[windowBytes + 1];
         int zerosCrc = crc(window, window.length);
         // The CRC is linear, so a byte's contribution is the XOR of the contributions of its set bits.
-        for (int bit = 1; bit < leave.length; bit <<= 1) {
+        for (int bit = 1; bit < leaveTable.length; bit <<= 1) {
             window[0] = (byte) bit;
             int contribution = crc(window, window.length) ^ zerosCrc;
             for (int rest = 0; rest < bit; rest++) {
-                leave[bit | rest] = leave[rest] ^ contribution;
+                leaveTable[bit | rest] = leaveTable[rest] ^ contribution;
             }
         }
     }
@@ -54,7 +54,7 @@ final class RollingSum {
 
     /** Converts the standard CRC32C of a window to its rolling sum. */
     int ofCrc(int crc) {
-        return crc ^ ofZeros;
+        return crc ^ crcOfZeroWindow;
     }
 
     int of(byte[] bytes, int from) {
@@ -64,7 +64,7 @@ final class RollingSum {
     }
 
     /** The sum after the window has moved by one byte. */
-    int moved(int sum, byte left, byte entered) {
-        return (sum >>> 8) ^ ENTER[(sum ^ entered) & 0xff] ^ leave[left & 0xff];
+    int roll(int sum, byte left, byte entered) {
+        return (sum >>> 8) ^ ENTER_TABLE[(sum ^ entered) & 0xff] ^ leaveTable[left & 0xff];
     }
 }

@@ -18,10 +18,10 @@ public final class ChangeWatch {
     private final Path path;
 
     /** The change time after the last write; empty if the file did not exist. */
-    private Optional<Instant> expected;
+    private Optional<Instant> expectedChangeTime;
 
-    private long endBytes;
-    private boolean touched;
+    private long minLengthBytes;
+    private boolean modifiedByOthers;
 
     /** One of this node's writes. */
     @FunctionalInterface
@@ -33,7 +33,7 @@ public final class ChangeWatch {
     /** Starts to watch a file, which need not exist yet. */
     public ChangeWatch(Path path) {
         this.path = path;
-        this.expected = changeTime();
+        this.expectedChangeTime = changeTime();
     }
 
     /**
@@ -50,16 +50,18 @@ public final class ChangeWatch {
 
     /** Runs a write, and records the resulting change time as the expected one. */
     public synchronized void write(Write write) throws IOException {
-        touched = !isUntouched();
-        endBytes = Math.max(endBytes, write.run());
-        expected = changeTime();
-        touched |= expected.isEmpty();
+        modifiedByOthers = !isUntouched();
+        minLengthBytes = Math.max(minLengthBytes, write.run());
+        expectedChangeTime = changeTime();
+        modifiedByOthers |= expectedChangeTime.isEmpty();
     }
 
     /** Whether nothing indicates that another program has modified the file. */
     public synchronized boolean isUntouched() {
         try {
-            return !touched && expected.equals(changeTime()) && (endBytes == 0 || Files.size(path) >= endBytes);
+            return !modifiedByOthers
+                    && expectedChangeTime.equals(changeTime())
+                    && (minLengthBytes == 0 || Files.size(path) >= minLengthBytes);
         } catch (IOException e) {
             return false;
         }
@@ -67,7 +69,7 @@ public final class ChangeWatch {
 
     private Optional<Instant> changeTime() {
         try {
-            return Optional.of(FileStatus.changed(path));
+            return Optional.of(FileStatus.changeTime(path));
         } catch (IOException e) {
             return Optional.empty();
         }

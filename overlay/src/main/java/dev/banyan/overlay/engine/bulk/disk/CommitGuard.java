@@ -6,10 +6,10 @@ import java.io.IOException;
 public interface CommitGuard {
     CommitGuard ALWAYS = new CommitGuard() {
         @Override
-        public void require() {}
+        public void checkAllowed() {}
 
         @Override
-        public void commit(boolean wasThere, Step step) throws IOException {
+        public void commit(boolean keepsExisting, Step step) throws IOException {
             step.run();
         }
     };
@@ -21,14 +21,14 @@ public interface CommitGuard {
     }
 
     /** Throws if it is already known that the file may not be committed. Called before the temporary file is opened. */
-    void require() throws StoreException;
+    void checkAllowed() throws StoreException;
 
     /**
      * Runs the step if the file may still be committed, and throws otherwise. No other transfer commits a file of that
      * name meanwhile.
      *
-     * @param wasThere whether a file that is already stored under the final name has the incoming content, so that the
+     * @param keepsExisting whether a file that is already stored under the final name has the incoming content, so that the
      *     step keeps that file instead of replacing it
      */
-    void commit(boolean wasThere, Step step) throws IOException;
+    void commit(boolean keepsExisting, Step step) throws IOException;
 }

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
-import dev.banyan.overlay.base.platform.Links;
-import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
@@ -24,13 +24,13 @@ import java.util.Set;
  * disk. Methods that access the disk block.
  */
 public abstract class Destination {
-    /** The maximum number of files that {@link #sameLength} returns. Comparing each requires reading two chunks. */
+    /** The maximum number of files that {@link #filesOfSameLength} returns. Comparing each requires reading two chunks. */
     private static final int SAME_LENGTH_MAX = 256;
 
     final Path directory;
     final TransferHeader header;
     final FileOpener opener;
-    DiskBudget budget = DiskBudget.plain();
+    DiskBudget budget = DiskBudget.withoutLimits();
 
     private Destination(Path directory, TransferHeader header, FileOpener opener) {
         this.directory = directory;
@@ -62,22 +62,22 @@ public abstract class Destination {
 
             @Override
             public Destination release(TransferKind.Release kind) {
-                return new Version(directory, header, store, opener);
+                return new DirectoryVersion(directory, header, store, opener);
             }
 
             @Override
             public Destination supply(TransferKind.Supply kind) {
-                return new Version(directory, header, store, opener);
+                return new DirectoryVersion(directory, header, store, opener);
             }
 
             @Override
             public Destination rollback(TransferKind.Rollback kind) {
-                return new Version(directory, header, store, opener);
+                return new DirectoryVersion(directory, header, store, opener);
             }
 
             @Override
             public Destination dryRun(TransferKind.DryRun kind) {
-                return new ReadOnly(of(directory, kind.realHeader(header), store, opener));
+                return new DryRunDestination(of(directory, kind.realHeader(header), store, opener));
             }
         });
     }
@@ -86,7 +86,7 @@ public abstract class Destination {
     public abstract Path requireTarget() throws StoreException;
 
     /** Sets the disk budget in which space for the content is reserved. Call before {@link #open}. */
-    public Destination within(DiskBudget nodeBudget) {
+    public Destination withBudget(DiskBudget nodeBudget) {
         budget = nodeBudget;
         return this;
     }
@@ -98,14 +98,14 @@ public abstract class Destination {
      */
     public void requireSpace() throws StoreException {
         try {
-            budget.check(directory, header.fileName(), header.bytesMin());
+            budget.checkFits(directory, header.fileName(), header.bytesMin());
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", directory, e);
         }
     }
 
     /** Returns the claim through which the partial copy reserves space in the disk budget. */
-    Claim claim(CopyName name) {
+    SpaceClaim claim(PartialCopyPaths name) {
         return budget.claim(name.part(), header.fileName());
     }
 
@@ -114,7 +114,7 @@ public abstract class Destination {
      * The list is empty for a directory, a file in the download cache, a file smaller than {@link
      * ContentIndex#FILE_BYTES_MIN}, and a transfer for which {@link TransferHeader#supportsDelta} is false.
      */
-    List<Path> sameLength(Path target) {
+    List<Path> filesOfSameLength(Path target) {
         return List.of();
     }
 
@@ -140,12 +140,13 @@ public abstract class Destination {
     }
 
     /** Opens stored content that may be identical to the incoming content. */
-    Optional<ExistingFile> existing(Path target) {
+    Optional<ExistingFile> openExisting(Path target) {
         return ExistingFile.of(target, header, opener);
     }
 
     /** The directory into which the content is unpacked; empty if the temporary file itself is the result. */
-    Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+    Optional<DirectoryCopy> openDirectoryCopy(Path target, PartialCopyPaths name, FileChannel part, BitSet stored)
+            throws IOException {
         return Optional.empty();
     }
 
@@ -160,7 +161,7 @@ public abstract class Destination {
         }
 
         @Override
-        List<Path> sameLength(Path target) {
+        List<Path> filesOfSameLength(Path target) {
             if (header.bytesMin() < ContentIndex.FILE_BYTES_MIN
                     || !header.supportsDelta()
                     || header.kind().cacheKey().isPresent()) {
@@ -182,7 +183,7 @@ public abstract class Destination {
                 requireTarget();
                 return IncomingFile.resume(this);
             }
-            String token = Digests.token(header.id().toString());
+            String token = Digests.fileNameToken(header.id().toString());
             return IncomingFile.open(
                     directory, header.fileName(), token, header.fileBytes(), header.bytesMin(), opener, budget);
         }
@@ -207,15 +208,15 @@ public abstract class Destination {
          * download cache has already made for this file.
          */
         @Override
-        Claim claim(CopyName name) {
+        SpaceClaim claim(PartialCopyPaths name) {
             return budget.claim(directory.resolve(StoredName.of(header)), header.fileName());
         }
     }
 
-    private static final class Version extends Destination {
+    private static final class DirectoryVersion extends Destination {
         private final DirectoryStore store;
 
-        Version(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
+        DirectoryVersion(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
             super(directory, header, opener);
             this.store = store;
         }
@@ -223,53 +224,54 @@ public abstract class Destination {
         @Override
         public Path requireTarget() throws StoreException {
             IncomingFile.checkDirectory(directory);
-            Optional<String> obstacle = Links.system().obstacle(directory);
+            Optional<String> obstacle = FileLinks.system().whyUnsupported(directory);
             if (obstacle.isPresent()) {
                 throw new StoreException(Kind.DIRECTORY_UNUSABLE, obstacle.get());
             }
             Path target = SafeName.resolve(directory, header.fileName());
-            store.require(target, header);
+            store.checkReceivable(target, header);
             return target;
         }
 
         @Override
         public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
             requireTarget();
-            PartialCopyCleaner.removeOthers(directory, header);
+            PartialCopyCleaner.removeOtherVersions(directory, header);
             return IncomingFile.resume(this);
         }
 
         @Override
         public Optional<SourceContent> previousVersion(Path target) throws IOException {
-            return store.previous(previousPath(store.nameOf(target, header)));
+            return store.openCurrentVersion(previousPath(store.unversionedPath(target, header)));
         }
 
         @Override
-        Claim claim(CopyName name) {
+        SpaceClaim claim(PartialCopyPaths name) {
             return budget.claim(name.part(), store.describe(header));
         }
 
         @Override
         boolean hasPrevious(Path target) {
-            return super.hasPrevious(store.nameOf(target, header));
+            return super.hasPrevious(store.unversionedPath(target, header));
         }
 
         @Override
-        Optional<ExistingFile> existing(Path target) {
-            return store.existing(target, header).map(found -> ExistingFile.of(found, header));
+        Optional<ExistingFile> openExisting(Path target) {
+            return store.openIncomingVersion(target, header).map(found -> ExistingFile.of(found, header));
         }
 
         @Override
-        Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+        Optional<DirectoryCopy> openDirectoryCopy(Path target, PartialCopyPaths name, FileChannel part, BitSet stored)
+                throws IOException {
             return Optional.of(store.receive(target, header, name.tree(), part, stored));
         }
     }
 
     /** The destination of a dry run, which answers queries like the real transfer's destination, but cannot be written. */
-    private static final class ReadOnly extends Destination {
+    private static final class DryRunDestination extends Destination {
         private final Destination real;
 
-        ReadOnly(Destination real) {
+        DryRunDestination(Destination real) {
             super(real.directory, real.header, real.opener);
             this.real = real;
         }

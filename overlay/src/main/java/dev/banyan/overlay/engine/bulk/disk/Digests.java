@@ -17,7 +17,7 @@ import java.util.List;
  */
 public final class Digests {
     /** The prefix of a cache key that identifies content by its SHA-256, which follows in hexadecimal. */
-    public static final String KEY = Sha256.PREFIX;
+    public static final String KEY_PREFIX = Sha256.PREFIX;
 
     public static final int DIGEST_BYTES = 32;
 
@@ -29,14 +29,14 @@ public final class Digests {
      * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. This array allows larger steps, and
      * still fits the CPU's first-level cache.
      */
-    private static final ThreadLocal<byte[]> STEP = ThreadLocal.withInitial(() -> new byte[32 << 10]);
+    private static final ThreadLocal<byte[]> COPY_BUFFER = ThreadLocal.withInitial(() -> new byte[32 << 10]);
 
     private Digests() {}
 
     /** Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. */
     public static byte[] ofChunk(ByteBuf bytes) {
         MessageDigest digest = SHA_256.get();
-        byte[] step = STEP.get();
+        byte[] step = COPY_BUFFER.get();
         // Do not use internalNioBuffer here: its result is shared with an event loop that may be writing the same chunk
         // to a socket.
         for (ByteBuffer part : bytes.nioBuffers()) {
@@ -59,18 +59,18 @@ public final class Digests {
     }
 
     /** Hashes arbitrary text to 16 hexadecimal digits, for use in a file name. */
-    public static String token(String text) {
+    public static String fileNameToken(String text) {
         return HexFormat.of().formatHex(ofAll(List.of(text.getBytes(StandardCharsets.UTF_8))), 0, TOKEN_BYTES);
     }
 
     /**
      * Compares the digest of content with the digest in its cache key.
      *
-     * @param key starts with {@link #KEY}
+     * @param key starts with {@link #KEY_PREFIX}
      * @param content a digest that has been updated with all bytes of the content; this method resets it
      * @throws StoreException if the digests differ
      */
-    public static void requireKey(String key, MessageDigest content) throws StoreException {
+    public static void requireMatchesKey(String key, MessageDigest content) throws StoreException {
         String found = Sha256.text(content.digest());
         if (!found.equalsIgnoreCase(key)) {
             throw new StoreException(

@@ -51,12 +51,12 @@ public final class DirectFile implements Closeable {
             Set.<OpenOption>of(StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
 
     /** Content up to this size may always pass through the page cache. */
-    private static final long HARMLESS_BYTES = 1L << 30;
+    private static final long ALWAYS_CACHEABLE_BYTES = 1L << 30;
 
     /** Content up to the machine's total memory divided by this number does not count as displacing the cache. */
     private static final int MEMORY_DIVISOR = 8;
 
-    private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d+) kB\\s+MemFree: +(\\d+) kB");
+    private static final Pattern MEMINFO_PATTERN = Pattern.compile("MemTotal: +(\\d+) kB\\s+MemFree: +(\\d+) kB");
 
     private final FileChannel buffered;
     private final @Nullable FileChannel direct;
@@ -93,7 +93,7 @@ public final class DirectFile implements Closeable {
      * Opens a file for reading. {@code directBytes} is the maximum number of bytes that would be read with direct I/O.
      * If that number is small, all reads are buffered instead.
      */
-    public static DirectFile reading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
+    public static DirectFile openForReading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
         DirectFile file =
                 directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
         file.readsDirect = true;
@@ -106,12 +106,12 @@ public final class DirectFile implements Closeable {
      * the cache, even though it must then be read from the disk repeatedly.
      */
     public static boolean displacesCache(long sizeBytes) {
-        return sizeBytes > HARMLESS_BYTES
+        return sizeBytes > ALWAYS_CACHEABLE_BYTES
                 && displacesCache(sizeBytes, ProcFiles.read("meminfo").orElse(""));
     }
 
     static boolean displacesCache(long sizeBytes, String meminfo) {
-        Matcher kib = MEMORY.matcher(meminfo);
+        Matcher kib = MEMINFO_PATTERN.matcher(meminfo);
         return kib.find()
                 && sizeBytes >> 10
                         > Math.max(Long.parseLong(kib.group(1)) / MEMORY_DIVISOR, Long.parseLong(kib.group(2)));
@@ -139,14 +139,14 @@ public final class DirectFile implements Closeable {
         long end = position + rest.readableBytes();
         long at = Math.max(CACHED_BYTES, roundUp(position));
         if (direct != null && !directFailed && roundDown(end) - at >= DIRECT_BYTES_MIN) {
-            Positional.write(buffered, position, rest.readSlice((int) (at - position)));
+            PositionalIo.write(buffered, position, rest.readSlice((int) (at - position)));
             while (!directFailed && at < roundDown(end)) {
                 int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
                 writeDirect(direct, at, rest.readSlice(length));
                 at += length;
             }
         }
-        Positional.write(buffered, end - rest.readableBytes(), rest);
+        PositionalIo.write(buffered, end - rest.readableBytes(), rest);
     }
 
     private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
@@ -154,11 +154,11 @@ public final class DirectFile implements Closeable {
         ByteBuf memory =
                 isAligned ? bytes.retain() : allocate(bytes.readableBytes()).writeBytes(bytes.duplicate());
         try {
-            Positional.write(channel, position, memory);
+            PositionalIo.write(channel, position, memory);
             readsDirect = true;
         } catch (IOException e) {
             disableDirect(e);
-            Positional.write(buffered, position, bytes);
+            PositionalIo.write(buffered, position, bytes);
         } finally {
             memory.release();
         }
@@ -177,12 +177,12 @@ public final class DirectFile implements Closeable {
         } catch (IOException e) {
             disableDirect(e);
         }
-        return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
+        return PositionalIo.readUpToEnd(buffered, position, length, into.writerIndex(begin));
     }
 
     public void readFully(long position, int length, ByteBuf into) throws IOException {
         int done = read(position, length, into);
-        Positional.read(buffered, position + done, length - done, into);
+        PositionalIo.read(buffered, position + done, length - done, into);
     }
 
     /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */
@@ -214,7 +214,7 @@ public final class DirectFile implements Closeable {
     }
 
     private static ByteBuf allocate(int bytes) {
-        return BufferPools.aligned(BufferPools.FILES, bytes, 0);
+        return BufferPools.allocateAligned(BufferPools.FILES, bytes, 0);
     }
 
     private static long roundDown(long offset) {

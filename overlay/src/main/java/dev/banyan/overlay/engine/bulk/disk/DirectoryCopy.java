@@ -11,35 +11,35 @@ import java.util.concurrent.CompletionStage;
  * stream is unpacked into a private directory, which the commit makes visible. The private directory is next to the transfer's
  * temporary file, which buffers the chunks that cannot be unpacked yet.
  */
-public interface DirectoryCopy extends CopyContent {
+public interface DirectoryCopy extends IncomingContent {
     @FunctionalInterface
-    interface BeforeName {
+    interface CommitCallback {
         /** Called before the commit with the current location of the directory. */
-        void about(Path top) throws IOException;
+        void beforeCommit(Path directory) throws IOException;
     }
 
     /**
      * Makes the complete directory durable and commits it atomically. Its content can still be read through this object
      * afterwards.
      *
-     * @param beforeName called just before the commit, so that the caller can delete the state file, from which the
+     * @param callback called just before the commit, so that the caller can delete the state file, from which the
      *     transfer would otherwise be resumed after a crash
      */
-    void appear(BeforeName beforeName) throws IOException;
+    void commit(CommitCallback callback) throws IOException;
 
     /**
      * Returns the disk space that the files and subdirectories need beyond their contents, in bytes. It is 0 until all
      * chunks of the manifest have been stored with {@link #write}.
      */
-    default long entryBytes() {
+    default long metadataBytes() {
         return 0;
     }
 
     /**
-     * Whether {@link #adoptFiles} may find reusable content. If so, the transfer should wait for that call before it
+     * Whether {@link #reuseStoredFiles} may find reusable content. If so, the transfer should wait for that call before it
      * receives file contents.
      */
-    default boolean adoptsFiles() {
+    default boolean mayReuseFiles() {
         return false;
     }
 
@@ -58,14 +58,14 @@ public interface DirectoryCopy extends CopyContent {
      * @param room reserves disk space before bytes are copied; if the reservation fails, the bytes are not copied
      * @return the chunks that may now be complete, which the caller must verify
      */
-    default BitSet adoptFiles(Room room) throws IOException {
+    default BitSet reuseStoredFiles(SpaceReservation room) throws IOException {
         return new BitSet();
     }
 
     @FunctionalInterface
-    interface Room {
+    interface SpaceReservation {
         /** Reserves space for the given number of bytes, in place of any earlier reservation. */
-        void require(long bytes) throws IOException;
+        void reserve(long bytes) throws IOException;
     }
 
     /** Deletes the unpacked files of a directory that has not been committed. */

@@ -15,18 +15,18 @@ public interface DirectoryStore {
     /** Rejects every directory. */
     DirectoryStore NONE = new DirectoryStore() {
         @Override
-        public void require(Path target, TransferHeader header) throws StoreException {
+        public void checkReceivable(Path target, TransferHeader header) throws StoreException {
             throw new StoreException(
                     StoreException.Kind.NAME_REFUSED, "cannot receive " + target + ": it is a directory");
         }
 
         @Override
-        public Optional<SourceContent> existing(Path target, TransferHeader header) {
+        public Optional<SourceContent> openIncomingVersion(Path target, TransferHeader header) {
             return Optional.empty();
         }
 
         @Override
-        public Optional<SourceContent> previous(Path target) {
+        public Optional<SourceContent> openCurrentVersion(Path target) {
             return Optional.empty();
         }
 
@@ -39,19 +39,19 @@ public interface DirectoryStore {
     };
 
     /** Fails if the directory cannot have this name, or if this node cannot unpack it. */
-    void require(Path target, TransferHeader header) throws StoreException;
+    void checkReceivable(Path target, TransferHeader header) throws StoreException;
 
     /**
-     * Opens the stored copy of the incoming version, if there is one. Calling {@link SourceContent#keep} on the result
+     * Opens the stored copy of the incoming version, if there is one. Calling {@link SourceContent#keepAsReceived} on the result
      * makes that version current.
      */
-    Optional<SourceContent> existing(Path target, TransferHeader header);
+    Optional<SourceContent> openIncomingVersion(Path target, TransferHeader header);
 
     /**
      * Returns the path of the directory to which the incoming version belongs. This is normally the target. The target
      * of a supply is named {@code NAME@VERSION}, and this method returns the path without the suffix.
      */
-    default Path nameOf(Path target, TransferHeader header) {
+    default Path unversionedPath(Path target, TransferHeader header) {
         return target;
     }
 
@@ -61,7 +61,7 @@ public interface DirectoryStore {
     }
 
     /** Opens the current version, if there is one, as its manifest followed by the file contents. */
-    Optional<SourceContent> previous(Path target) throws IOException;
+    Optional<SourceContent> openCurrentVersion(Path target) throws IOException;
 
     /**
      * Starts or resumes the reception of a directory.

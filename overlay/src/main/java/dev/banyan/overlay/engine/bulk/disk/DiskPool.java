@@ -22,16 +22,16 @@ public final class DiskPool implements AutoCloseable {
      * pending tasks.
      */
     private static final class SharedThreads {
-        private static final ThreadPoolExecutor EXECUTOR = LibraryThreads.drainedWithLastNode(executor(
+        private static final ThreadPoolExecutor EXECUTOR = LibraryThreads.endThreadsWithLastNode(executor(
                 Runtime.getRuntime().availableProcessors(), new LinkedBlockingQueue<>(), "banyan-disk-shared-"));
     }
 
     private final ThreadPoolExecutor executor;
     private final boolean shared;
     private final int tasksMax;
-    private final Semaphore room;
+    private final Semaphore taskPermits;
     private final LongAdder refused = new LongAdder();
-    private final @Nullable DiskPool small;
+    private final @Nullable DiskPool smallContentPool;
     private volatile boolean closed;
 
     /** Creates a pool, which starts no thread before the first task. {@code node} becomes part of the thread names. */
@@ -39,11 +39,11 @@ public final class DiskPool implements AutoCloseable {
         this(settings, node, new DiskPool(settings, node, null));
     }
 
-    private DiskPool(DiskPoolSettings settings, String node, @Nullable DiskPool small) {
-        this.small = small;
+    private DiskPool(DiskPoolSettings settings, String node, @Nullable DiskPool smallContentPool) {
+        this.smallContentPool = smallContentPool;
         shared = settings.shared();
         tasksMax = settings.threads() + settings.queueTasks();
-        room = new Semaphore(tasksMax);
+        taskPermits = new Semaphore(tasksMax);
         executor = shared
                 ? SharedThreads.EXECUTOR
                 : executor(
@@ -73,7 +73,7 @@ public final class DiskPool implements AutoCloseable {
      *     counted, and the caller may retry later
      */
     public boolean offer(Runnable task) {
-        if (closed || !room.tryAcquire()) {
+        if (closed || !taskPermits.tryAcquire()) {
             refused.increment();
             return false;
         }
@@ -82,12 +82,12 @@ public final class DiskPool implements AutoCloseable {
                 try {
                     task.run();
                 } finally {
-                    room.release();
+                    taskPermits.release();
                 }
             });
             return true;
         } catch (RejectedExecutionException e) {
-            room.release();
+            taskPermits.release();
             refused.increment();
             return false;
         }
@@ -98,7 +98,7 @@ public final class DiskPool implements AutoCloseable {
      * threads because syncing or hashing a few large files can occupy all threads of this pool for minutes.
      */
     public DiskPool forSmallContent() {
-        return small == null ? this : small;
+        return smallContentPool == null ? this : smallContentPool;
     }
 
     /** The number of threads, which start on demand and end when they are idle. */
@@ -113,7 +113,9 @@ public final class DiskPool implements AutoCloseable {
 
     /** The number of this node's queued and running tasks. */
     public int pendingTasks() {
-        return tasksMax - room.availablePermits() + (small == null ? 0 : small.pendingTasks());
+        return tasksMax
+                - taskPermits.availablePermits()
+                + (smallContentPool == null ? 0 : smallContentPool.pendingTasks());
     }
 
     /** The number of tasks refused since the pool was created. */
@@ -128,8 +130,8 @@ public final class DiskPool implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        if (small != null) {
-            small.close();
+        if (smallContentPool != null) {
+            smallContentPool.close();
         }
         if (!shared) {
             executor.shutdown();
@@ -137,11 +139,11 @@ public final class DiskPool implements AutoCloseable {
     }
 
     /** Waits for the remaining tasks after {@link #close}; {@code false} when the time ran out first. */
-    public boolean awaitEnd(Duration atMost) throws InterruptedException {
-        boolean ended = room.tryAcquire(tasksMax, atMost.toNanos(), TimeUnit.NANOSECONDS);
+    public boolean awaitTermination(Duration atMost) throws InterruptedException {
+        boolean ended = taskPermits.tryAcquire(tasksMax, atMost.toNanos(), TimeUnit.NANOSECONDS);
         if (ended) {
-            room.release(tasksMax);
+            taskPermits.release(tasksMax);
         }
-        return ended && (small == null || small.awaitEnd(atMost));
+        return ended && (smallContentPool == null || smallContentPool.awaitTermination(atMost));
     }
 }

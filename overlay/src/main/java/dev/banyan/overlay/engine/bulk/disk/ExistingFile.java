@@ -33,7 +33,7 @@ public final class ExistingFile {
     private final int chunkCount;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final BitSet verified = new BitSet();
-    /** Whether {@link #endsAt} has reported a length that differs from this file's. */
+    /** Whether {@link #setIncomingLength} has reported a length that differs from this file's. */
     private volatile boolean hasOtherLength;
 
     private ExistingFile(SourceContent file, int chunkCount) {
@@ -81,7 +81,7 @@ public final class ExistingFile {
     }
 
     /** Records the final length of piped input. If it differs from this file's, the two are not identical. */
-    public void endsAt(long bytes) {
+    public void setIncomingLength(long bytes) {
         hasOtherLength = bytes != file.sizeBytes();
     }
 
@@ -112,17 +112,17 @@ public final class ExistingFile {
         }
     }
 
-    public void found(int index) {
+    public void markVerified(int index) {
         changeVerified(() -> verified.set(index));
     }
 
     /** Records that a verified chunk has been copied into the new file. */
-    public void copied(int index) {
+    public void markCopied(int index) {
         changeVerified(() -> verified.clear(index));
     }
 
     /** Returns whether the file equals these bytes, and if so marks all its chunks as verified. */
-    public boolean is(byte[] content) throws StoreException {
+    public boolean verifyEquals(byte[] content) throws StoreException {
         boolean same = Arrays.equals(file.readAll(), content);
         if (same) {
             changeVerified(() -> verified.set(0, chunkCount));
@@ -141,7 +141,7 @@ public final class ExistingFile {
 
     /** The first chunk that must be copied into the new file; -1 if there is none, or the whole file is identical. */
     public int nextToCopy() {
-        return isWhole() ? -1 : firstVerified();
+        return isIdentical() ? -1 : firstVerified();
     }
 
     private int firstVerified() {
@@ -154,7 +154,7 @@ public final class ExistingFile {
     }
 
     /** Whether all chunks have been verified, and the incoming content is not known to have another length. */
-    public boolean isWhole() {
+    public boolean isIdentical() {
         lock.readLock().lock();
         try {
             return !hasOtherLength && verified.cardinality() == chunkCount;
@@ -171,7 +171,7 @@ public final class ExistingFile {
     void keep(FileMetadata metadata) throws StoreException {
         lock.writeLock().lock();
         try {
-            file.keep(metadata);
+            file.keepAsReceived(metadata);
         } finally {
             lock.writeLock().unlock();
         }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.LinkOption;
@@ -24,7 +24,7 @@ public interface FileOpener extends AtomicFile.Opener {
     }
 
     /** Returns the strategy for renaming a file over another. */
-    default Replacement replacement() {
-        return Replacement.system();
+    default AtomicRenamer replacement() {
+        return AtomicRenamer.system();
     }
 }

@@ -18,9 +18,9 @@ public final class Fingerprints {
     }
 
     /** Computes the digest and checksums of one of the chunks, without changing the indices of {@code chunk}. */
-    public void set(int slot, ByteBuf chunk) {
-        digests.put(slot * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
-        sums.putLong(slot * ChunkSums.BYTES, ChunkSums.of(chunk));
+    public void set(int index, ByteBuf chunk) {
+        digests.put(index * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
+        sums.putLong(index * ChunkSums.BYTES, ChunkSums.of(chunk));
     }
 
     /** The concatenated digests; must not be modified. */

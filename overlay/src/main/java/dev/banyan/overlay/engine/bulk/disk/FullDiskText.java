@@ -23,7 +23,7 @@ final class FullDiskText {
     private FullDiskText() {}
 
     /** Whether the message reports a full disk or an exceeded quota. */
-    static boolean isIn(String message) {
+    static boolean indicatesFullDisk(String message) {
         String lower = message.toLowerCase(Locale.ROOT);
         return KNOWN.stream().anyMatch(lower::contains);
     }

@@ -30,7 +30,7 @@ final class GeneratedContent {
      * or has less content than it reports. Returns false if the reported size exceeds {@link #REPORTED_BYTES_MAX} or
      * changes during the check.
      */
-    static boolean isIn(FileChannel file) throws IOException {
+    static boolean isGenerated(FileChannel file) throws IOException {
         long reported = file.size();
         if (reported > REPORTED_BYTES_MAX) {
             return false;

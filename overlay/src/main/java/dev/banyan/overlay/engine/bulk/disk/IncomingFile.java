@@ -1,9 +1,9 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.Distribution;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
@@ -58,7 +58,7 @@ public final class IncomingFile implements ChunkFile {
 
     private final Path target;
     private final Path temporary;
-    /** The size of the content; for piped input, an upper bound until {@link #endsAt} is called. */
+    /** The size of the content; for piped input, an upper bound until {@link #setFinalLength} is called. */
     private volatile long sizeBytes;
 
     private final LockedFile part;
@@ -67,7 +67,7 @@ public final class IncomingFile implements ChunkFile {
     /** The content as a file; null if it is a directory. */
     private final @Nullable SparseFile sparse;
 
-    private final CopyContent content;
+    private final IncomingContent content;
     /** The content as a directory; null if it is a file. */
     private final @Nullable DirectoryCopy tree;
 
@@ -78,11 +78,11 @@ public final class IncomingFile implements ChunkFile {
     private final Optional<PartialCopy> earlier;
     private final Optional<ExistingFile> existing;
     /** Whether a file with exactly this name existed when the transfer began. */
-    private final boolean replaces;
+    private final boolean replacesTarget;
 
     private volatile boolean hasPrevious;
 
-    private final Claim room;
+    private final SpaceClaim diskClaim;
 
     /**
      * The offset at which the deferred reservation of disk space takes place: the first write at or beyond this offset
@@ -94,12 +94,12 @@ public final class IncomingFile implements ChunkFile {
 
     private volatile long missingBytes;
 
-    private final AtomicBoolean hasRoomForEntries = new AtomicBoolean();
+    private final AtomicBoolean hasReservedMetadataSpace = new AtomicBoolean();
 
     /** The stored file, of any name, that was passed to {@link #reuse}. */
     private volatile Optional<Path> reused = Optional.empty();
 
-    private volatile List<Path> sameLength = List.of();
+    private volatile List<Path> filesOfSameLength = List.of();
 
     private volatile boolean renamed;
     /**
@@ -112,7 +112,7 @@ public final class IncomingFile implements ChunkFile {
      * Each read holds the read lock. The commit takes the write lock to switch reads to {@link #received}, so that it
      * does not close the writable channel during a read.
      */
-    private final ReadWriteLock handover = new ReentrantReadWriteLock();
+    private final ReadWriteLock readSwitchLock = new ReentrantReadWriteLock();
 
     private IncomingFile(
             Path target,
@@ -124,10 +124,10 @@ public final class IncomingFile implements ChunkFile {
             Optional<ExistingFile> existing,
             @Nullable DirectoryCopy tree,
             FileOpener opener,
-            Claim room,
+            SpaceClaim diskClaim,
             boolean isReadWhileArriving)
             throws IOException {
-        this.room = room;
+        this.diskClaim = diskClaim;
         this.target = target;
         this.temporary = temporary;
         this.sizeBytes = sizeBytes;
@@ -138,19 +138,19 @@ public final class IncomingFile implements ChunkFile {
         this.state = state;
         this.earlier = earlier;
         this.existing = existing;
-        this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
-        if (replaces && tree == null) {
+        this.replacesTarget = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+        if (replacesTarget && tree == null) {
             // A file whose name differs only in case may have been committed since the target was checked.
-            SafeName.requireOwnName(target);
+            SafeName.requireNoNameClash(target);
         }
-        this.hasPrevious = replaces;
+        this.hasPrevious = replacesTarget;
         if (tree == null) {
             // Use the page cache if a client reads the download as it arrives. With direct I/O, every chunk would have
             // to be read back from the disk.
             DirectFile direct = isReadWhileArriving
                     ? DirectFile.buffered(channel)
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
-            part.closeWith(direct);
+            part.alsoClose(direct);
             this.sparse = new SparseFile(direct, sizeBytes);
             this.content = sparse;
         } else {
@@ -171,21 +171,21 @@ public final class IncomingFile implements ChunkFile {
      */
     public static IncomingFile open(Path directory, String name, String transfer, long sizeBytes, FileOpener opener)
             throws StoreException {
-        return open(directory, name, transfer, sizeBytes, sizeBytes, opener, DiskBudget.plain());
+        return open(directory, name, transfer, sizeBytes, sizeBytes, opener, DiskBudget.withoutLimits());
     }
 
     /**
      * Like {@link #open(Path, String, String, long, FileOpener)}, for a file whose size may not be known yet.
      *
-     * @param sizeBytes an upper bound of the size, until {@link #endsAt}
-     * @param roomBytes the disk space to reserve now
+     * @param sizeBytes an upper bound of the size, until {@link #setFinalLength}
+     * @param reserveBytes the disk space to reserve now
      */
     public static IncomingFile open(
             Path directory,
             String name,
             String transfer,
             long sizeBytes,
-            long roomBytes,
+            long reserveBytes,
             FileOpener opener,
             DiskBudget budget)
             throws StoreException {
@@ -193,13 +193,13 @@ public final class IncomingFile implements ChunkFile {
             throw new IllegalArgumentException("the size of " + name + " must not be negative: " + sizeBytes);
         }
         Path target = checkedTarget(directory, name);
-        Path temporary = SafeName.temporary(directory, name, transfer, SafeName.PART);
+        Path temporary = SafeName.temporaryPath(directory, name, transfer, SafeName.PART_SUFFIX);
         LockedFile part = LockedFile.open(temporary, opener)
                 .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
-        Claim room = budget.claim(temporary, name);
+        SpaceClaim diskClaim = budget.claim(temporary, name);
         try {
             part.channel().truncate(0);
-            room.require(roomBytes);
+            diskClaim.resize(reserveBytes);
             return new IncomingFile(
                     target,
                     temporary,
@@ -210,11 +210,11 @@ public final class IncomingFile implements ChunkFile {
                     Optional.empty(),
                     null,
                     opener,
-                    room,
+                    diskClaim,
                     false);
         } catch (IOException e) {
-            room.close();
-            throw part.closing(deleting(temporary, StoreException.of("prepare", temporary, e)));
+            diskClaim.close();
+            throw part.closeAfterFailure(deleteAfterFailure(temporary, StoreException.of("prepare", temporary, e)));
         }
     }
 
@@ -222,24 +222,24 @@ public final class IncomingFile implements ChunkFile {
      * Creates an unnamed file, which is never committed. Its space is freed when it is closed or the process ends.
      *
      * @param sizeBytes an upper bound of the size
-     * @param roomBytes the disk space to reserve now
+     * @param reserveBytes the disk space to reserve now
      */
     public static IncomingFile unnamed(
-            Path directory, long sizeBytes, long roomBytes, FileOpener opener, DiskBudget budget)
+            Path directory, long sizeBytes, long reserveBytes, FileOpener opener, DiskBudget budget)
             throws StoreException {
         IncomingFile file = open(
                 directory,
                 "banyan-relay",
-                Digests.token(UUID.randomUUID().toString()),
+                Digests.fileNameToken(UUID.randomUUID().toString()),
                 sizeBytes,
-                roomBytes,
+                reserveBytes,
                 opener,
                 budget);
         try {
             Files.delete(file.temporary);
         } catch (IOException e) {
-            file.room.close();
-            throw file.part.closing(StoreException.of("prepare", file.temporary, e));
+            file.diskClaim.close();
+            throw file.part.closeAfterFailure(StoreException.of("prepare", file.temporary, e));
         }
         return file;
     }
@@ -255,22 +255,23 @@ public final class IncomingFile implements ChunkFile {
      *     left unchanged
      */
     static IncomingFile resume(Destination destination) throws StoreException {
-        for (CopyName name : CopyName.all(destination.directory, destination.header)) {
+        for (PartialCopyPaths name : PartialCopyPaths.all(destination.directory, destination.header)) {
             Optional<LockedFile> part = LockedFile.open(name.part(), destination.opener);
             if (part.isPresent()) {
                 return resume(destination, name, part.get());
             }
         }
-        throw inUse(CopyName.COPIES_MAX + " copies of " + destination.header.fileName() + " are being received into "
-                + destination.directory.toAbsolutePath());
+        throw inUse(PartialCopyPaths.COPIES_MAX + " copies of " + destination.header.fileName()
+                + " are being received into " + destination.directory.toAbsolutePath());
     }
 
-    private static IncomingFile resume(Destination destination, CopyName name, LockedFile part) throws StoreException {
+    private static IncomingFile resume(Destination destination, PartialCopyPaths name, LockedFile part)
+            throws StoreException {
         Path directory = destination.directory;
         TransferHeader header = destination.header;
         FileOpener opener = destination.opener;
         ResumeAttempt attempt = new ResumeAttempt(null, Optional.empty());
-        Claim room = destination.claim(name);
+        SpaceClaim diskClaim = destination.claim(name);
         try {
             attempt = ResumeAttempt.of(
                     name.state(),
@@ -282,9 +283,9 @@ public final class IncomingFile implements ChunkFile {
             }
             Path target = SafeName.resolve(directory, StoredName.of(header));
             Optional<ExistingFile> existing =
-                    attempt.earlier().isPresent() ? Optional.empty() : destination.existing(target);
+                    attempt.earlier().isPresent() ? Optional.empty() : destination.openExisting(target);
             DirectoryCopy tree = destination
-                    .unpack(
+                    .openDirectoryCopy(
                             target,
                             name,
                             part.channel(),
@@ -300,7 +301,7 @@ public final class IncomingFile implements ChunkFile {
                     existing,
                     tree,
                     opener,
-                    room,
+                    diskClaim,
                     header.kind().distribution() == Distribution.ON_DEMAND
                             && !DirectFile.displacesCache(header.bytesMin()));
             // Reserve no space for piped input, whose size is only an upper bound. Also reserve none for a rollback to
@@ -309,30 +310,30 @@ public final class IncomingFile implements ChunkFile {
                 store.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
                 if (existing.isPresent()) {
                     store.reserveAtOffset = 0;
-                } else if (tree != null && tree.adoptsFiles()) {
+                } else if (tree != null && tree.mayReuseFiles()) {
                     store.reserveAtOffset =
                             TransferKind.Directory.of(header).directory().manifestBytes();
                 } else {
-                    room.require(store.missingBytes);
+                    diskClaim.resize(store.missingBytes);
                 }
             }
             store.hasPrevious = destination.hasPrevious(target);
-            store.sameLength = destination.sameLength(target);
+            store.filesOfSameLength = destination.filesOfSameLength(target);
             return store;
         } catch (IOException e) {
-            room.close();
+            diskClaim.close();
             StoreException failure = StoreException.of("prepare", name.part(), e);
             if (attempt.earlier().isPresent()) {
                 // Keep the partial copy, so that a later attempt can resume it.
                 attempt.close();
-                throw part.closing(failure);
+                throw part.closeAfterFailure(failure);
             }
             attempt.remove();
-            throw part.closing(deleting(name.part(), deleting(name.tree(), failure)));
+            throw part.closeAfterFailure(deleteAfterFailure(name.part(), deleteAfterFailure(name.tree(), failure)));
         }
     }
 
-    private static StoreException deleting(Path temporary, StoreException failure) {
+    private static StoreException deleteAfterFailure(Path temporary, StoreException failure) {
         try {
             RecursiveDelete.delete(temporary);
         } catch (IOException e) {
@@ -348,21 +349,21 @@ public final class IncomingFile implements ChunkFile {
     static Path checkedTarget(Path directory, String name) throws StoreException {
         Path target = SafeName.resolve(directory, name);
         checkDirectory(directory);
-        SafeName.requireOwnName(target);
+        SafeName.requireNoNameClash(target);
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "cannot receive " + target + ": a directory with this name exists; move or remove it");
         }
         try {
-            requireNoDirectory(target);
+            requireNoReceivedDirectory(target);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
         return target;
     }
 
-    private static void requireNoDirectory(Path target) throws IOException {
+    private static void requireNoReceivedDirectory(Path target) throws IOException {
         if (StoredName.isReceivedDirectory(target)) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
@@ -381,8 +382,8 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** The other files on this node that had the same length when this one was opened, and so may have its content. */
-    public List<Path> sameLength() {
-        return sameLength;
+    public List<Path> filesOfSameLength() {
+        return filesOfSameLength;
     }
 
     /** Uses a stored file as the previous version from which chunks are reused, in place of the file at the target. */
@@ -402,9 +403,9 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
-    public void requireRoom(long bytes) throws StoreException {
+    public void reserveSpace(long bytes) throws StoreException {
         try {
-            room.require(bytes);
+            diskClaim.resize(bytes);
             reserveAtOffset = Long.MAX_VALUE;
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", temporary, e);
@@ -442,10 +443,10 @@ public final class IncomingFile implements ChunkFile {
      *
      * @throws StoreException if another process has modified the file
      */
-    public void endsAt(long bytes) throws StoreException {
+    public void setFinalLength(long bytes) throws StoreException {
         try {
             if (sparse != null) {
-                sparse.endsAt(bytes);
+                sparse.setFinalLength(bytes);
             }
             sizeBytes = bytes;
         } catch (IOException e) {
@@ -458,29 +459,29 @@ public final class IncomingFile implements ChunkFile {
         checkRange(position, bytes.readableBytes());
         try {
             if (position >= reserveAtOffset) {
-                requireRoom(missingBytes);
+                reserveSpace(missingBytes);
             } else if (reserveAtOffset < Long.MAX_VALUE) {
-                room.grow(bytes.readableBytes());
+                diskClaim.grow(bytes.readableBytes());
             }
             if (tree != null
                     && reserveAtOffset == Long.MAX_VALUE
-                    && tree.entryBytes() > 0
-                    && !hasRoomForEntries.getAndSet(true)) {
-                room.grow(tree.entryBytes());
+                    && tree.metadataBytes() > 0
+                    && !hasReservedMetadataSpace.getAndSet(true)) {
+                diskClaim.grow(tree.metadataBytes());
             }
-            room.write(bytes.readableBytes());
+            diskClaim.beforeWrite(bytes.readableBytes());
             ChangeWatch watching = watch;
             if (watching == null || sparse == null) {
                 content.write(position, bytes);
             } else {
-                watching.write(() -> sparse.writeAndMeasure(position, bytes));
+                watching.write(() -> sparse.writeAndGetMinLength(position, bytes));
             }
         } catch (IOException e) {
             StoreException failure = StoreException.of("write", temporary, e);
             if (failure.kind() == Kind.DISK_FULL
                     && !(e instanceof NoSpaceException)
                     && !(e.getCause() instanceof NoSpaceException)) {
-                room.exhausted();
+                diskClaim.evictForRetry();
             }
             throw failure;
         }
@@ -495,7 +496,7 @@ public final class IncomingFile implements ChunkFile {
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         checkRange(position, length);
-        handover.readLock().lock();
+        readSwitchLock.readLock().lock();
         try {
             SourceFile whole = received;
             if (whole != null) {
@@ -506,7 +507,7 @@ public final class IncomingFile implements ChunkFile {
         } catch (IOException e) {
             throw StoreException.of("read back", temporary, e);
         } finally {
-            handover.readLock().unlock();
+            readSwitchLock.readLock().unlock();
         }
     }
 
@@ -530,7 +531,7 @@ public final class IncomingFile implements ChunkFile {
      * Syncs the data that has been written so far, so that {@link #finish} has little left to sync. The two methods
      * must not run at the same time. Does nothing for a directory, because {@link DirectoryCopy} syncs its own files.
      */
-    public void writeBack() throws StoreException {
+    public void syncData() throws StoreException {
         try {
             if (tree == null) {
                 channel.force(false);
@@ -557,27 +558,27 @@ public final class IncomingFile implements ChunkFile {
      * directory is committed without asking the guard.
      */
     public void finish(FileMetadata metadata, CommitListener listener, CommitGuard guard) throws StoreException {
-        room.close();
+        diskClaim.close();
         try {
-            if (existing.isPresent() && existing.get().isWhole()) {
+            if (existing.isPresent() && existing.get().isIdentical()) {
                 guard.commit(true, () -> {
-                    listener.about(target, existing.get().path(), true);
+                    listener.beforeCommit(target, existing.get().path(), true);
                     existing.get().keep(metadata);
                     syncDirectory();
                 });
                 removeTemporary();
                 return;
             }
-            content.complete();
+            content.extendToFullLength();
             if (tree != null) {
-                appear(tree, listener);
+                commitDirectory(tree, listener);
                 return;
             }
-            SourceFile whole = seal(metadata);
+            SourceFile whole = syncAndReopenReadOnly(metadata);
             guard.commit(false, () -> {
-                listener.about(target, temporary, false);
+                listener.beforeCommit(target, temporary, false);
                 moveToTarget();
-                whole.trackedBy(opener.replacement());
+                whole.registerWith(opener.replacement());
                 if (state != null) {
                     state.remove();
                 }
@@ -601,7 +602,7 @@ public final class IncomingFile implements ChunkFile {
      * channel can be closed. While a file is open for writing, Linux does not execute it, and most Windows programs
      * cannot open it.
      */
-    private SourceFile seal(FileMetadata metadata) throws IOException {
+    private SourceFile syncAndReopenReadOnly(FileMetadata metadata) throws IOException {
         // Open the reader first, because the final mode may forbid reading.
         FileChannel reader = opener.open(temporary, READ);
         try {
@@ -609,12 +610,12 @@ public final class IncomingFile implements ChunkFile {
             channel.force(true);
             // Read the attributes after the sync, which changes the modification time on some file systems.
             SourceFile whole =
-                    SourceFile.received(target, reader, Files.readAttributes(temporary, BasicFileAttributes.class));
-            handover.writeLock().lock();
+                    SourceFile.ofReceived(target, reader, Files.readAttributes(temporary, BasicFileAttributes.class));
+            readSwitchLock.writeLock().lock();
             try {
                 received = whole;
             } finally {
-                handover.writeLock().unlock();
+                readSwitchLock.writeLock().unlock();
             }
             if (!channel.isOpen()) {
                 throw new ClosedChannelException(); // The file was discarded meanwhile.
@@ -637,9 +638,9 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    private void appear(DirectoryCopy directory, CommitListener listener) throws IOException {
-        directory.appear(top -> {
-            listener.about(target, top, top.startsWith(StoredName.versions(target)));
+    private void commitDirectory(DirectoryCopy directory, CommitListener listener) throws IOException {
+        directory.commit(top -> {
+            listener.beforeCommit(target, top, top.startsWith(StoredName.versions(target)));
             if (state != null) {
                 state.remove();
             }
@@ -653,9 +654,9 @@ public final class IncomingFile implements ChunkFile {
     private void moveToTarget() throws IOException {
         synchronized (COMMIT_LOCK) {
             // A directory may have been received under this name meanwhile.
-            requireNoDirectory(target);
-            if (!replaces) {
-                SafeName.requireOwnName(target);
+            requireNoReceivedDirectory(target);
+            if (!replacesTarget) {
+                SafeName.requireNoNameClash(target);
             }
             opener.replacement().move(temporary, target);
         }
@@ -678,7 +679,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     private void removeTemporary() throws StoreException {
-        room.close();
+        diskClaim.close();
         try {
             if (channel.isOpen() && state != null && !renamed) {
                 state.remove();
@@ -704,7 +705,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** Closes an unfinished file so that it can be resumed later, or deletes it if it has no recorded chunks. */
-    public void keep() throws StoreException {
+    public void closeForResumption() throws StoreException {
         if (state == null || state.isEmpty()) {
             discard();
         } else {
@@ -715,7 +716,7 @@ public final class IncomingFile implements ChunkFile {
     /** Closes the file. If {@link #finish} has not been called, the temporary file stays on disk. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        room.close();
+        diskClaim.close();
         closeExisting();
         try {
             if (state != null) {

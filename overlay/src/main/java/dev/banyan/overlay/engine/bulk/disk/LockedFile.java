@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * the file, so this class also tracks the paths that this JVM has open, and admits only one writer for each.
  */
 public final class LockedFile implements Closeable {
-    private static final Set<Path> NAMES_IN_USE = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> PATHS_IN_USE = ConcurrentHashMap.newKeySet();
 
     private final Path name;
     private final FileChannel channel;
-    private volatile Closeable companion = () -> {};
-    private boolean hasName = true;
+    private volatile Closeable secondChannel = () -> {};
+    private boolean isRegistered = true;
 
     private LockedFile(Path name, FileChannel channel) {
         this.name = name;
@@ -39,41 +39,41 @@ public final class LockedFile implements Closeable {
      * @throws StoreException if the file cannot be opened or locked
      */
     public static Optional<LockedFile> open(Path path, FileOpener opener) throws StoreException {
-        Path name = realName(path);
-        if (!NAMES_IN_USE.add(name)) {
+        Path name = realPath(path);
+        if (!PATHS_IN_USE.add(name)) {
             return Optional.empty();
         }
         FileChannel channel;
         try {
             channel = PrivateFile.open(path, opener);
         } catch (IOException e) {
-            NAMES_IN_USE.remove(name);
+            PATHS_IN_USE.remove(name);
             throw StoreException.of("create", path, e);
         }
         LockedFile file = new LockedFile(name, channel);
         try {
             if (file.lock(path)) {
-                PrivateFile.closeToOthers(path);
+                PrivateFile.restrictToOwner(path);
                 return Optional.of(file);
             }
             file.close();
             return Optional.empty();
         } catch (IOException e) {
-            throw file.closing(StoreException.of("lock", path, e));
+            throw file.closeAfterFailure(StoreException.of("lock", path, e));
         }
     }
 
     /** Whether this JVM has the file open; also true if the real path of its directory cannot be resolved. */
     static boolean isOpen(Path path) {
         try {
-            return NAMES_IN_USE.contains(realName(path));
+            return PATHS_IN_USE.contains(realPath(path));
         } catch (StoreException e) {
             return true;
         }
     }
 
     /** Resolves the real path of the file's directory, which may be reachable by several paths. */
-    private static Path realName(Path path) throws StoreException {
+    private static Path realPath(Path path) throws StoreException {
         try {
             Path directory = path.toAbsolutePath().getParent();
             return directory == null ? path : directory.toRealPath().resolve(path.getFileName());
@@ -85,7 +85,7 @@ public final class LockedFile implements Closeable {
     private boolean lock(Path path) throws IOException {
         // The lock is held until the channel closes. Check the path as well, because the file may have been renamed or
         // removed between opening and locking it.
-        return FileLocks.tryExclusive(channel) == FileLocks.Attempt.ACQUIRED
+        return FileLocks.tryExclusive(channel) == FileLocks.Outcome.ACQUIRED
                 && Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
@@ -94,14 +94,14 @@ public final class LockedFile implements Closeable {
     }
 
     /** Registers a second channel of the file, to be closed by {@link #close}. Closing it earlier would release the lock. */
-    void closeWith(Closeable other) {
-        companion = other;
+    void alsoClose(Closeable other) {
+        secondChannel = other;
     }
 
-    private synchronized void releaseName() {
-        if (hasName) {
-            hasName = false;
-            NAMES_IN_USE.remove(name);
+    private synchronized void unregister() {
+        if (isRegistered) {
+            isRegistered = false;
+            PATHS_IN_USE.remove(name);
         }
     }
 
@@ -109,16 +109,16 @@ public final class LockedFile implements Closeable {
     @Override
     public void close() throws IOException {
         try (channel) {
-            companion.close();
+            secondChannel.close();
         } finally {
             // Unregister the path only after closing. Otherwise another thread could open and lock the
             // file first, and closing this channel would release that thread's lock.
-            releaseName();
+            unregister();
         }
     }
 
     /** Closes the file because of a failure, and returns that failure. */
-    StoreException closing(StoreException failure) {
+    StoreException closeAfterFailure(StoreException failure) {
         try {
             close();
         } catch (IOException e) {

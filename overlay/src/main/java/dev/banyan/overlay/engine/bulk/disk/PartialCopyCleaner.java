@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * hour, or once per {@code banyan.bulk.resume-keep} if that time is shorter and not zero.
  *
  * <p>A sweep deletes only files that have Banyan's temporary names, are directly in that directory, are unlocked, and
- * have not been written for {@code resume-keep}. {@link #removeOthers} and the delete actions that {@link #items}
+ * have not been written for {@code resume-keep}. {@link #removeOtherVersions} and the delete actions that {@link #items}
  * returns remove copies of any age. A failure is logged and fails no transfer. The methods block, and may run on any
  * thread of the pool for disk I/O.
  */
@@ -65,7 +65,7 @@ public final class PartialCopyCleaner {
     }
 
     /** Whether partial copies are kept for resumption at all. */
-    public boolean areKept() {
+    public boolean keepsPartialCopies() {
         return !keep.isZero();
     }
 
@@ -75,7 +75,8 @@ public final class PartialCopyCleaner {
         Instant now = clock.instant();
         Instant last = lastSweeps.get(real);
         boolean isRecent = last != null
-                && now.isBefore(last.plus(areKept() && keep.compareTo(SWEEP_INTERVAL) < 0 ? keep : SWEEP_INTERVAL));
+                && now.isBefore(
+                        last.plus(keepsPartialCopies() && keep.compareTo(SWEEP_INTERVAL) < 0 ? keep : SWEEP_INTERVAL));
         if (!Files.isDirectory(real) || isRecent) {
             return;
         }
@@ -87,7 +88,7 @@ public final class PartialCopyCleaner {
             LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
         }
         for (String stem : stems) {
-            removeIfExpired(real.resolve(stem + SafeName.PART), real.resolve(stem + SafeName.STATE));
+            removeIfExpired(real.resolve(stem + SafeName.PART_SUFFIX), real.resolve(stem + SafeName.STATE_SUFFIX));
         }
     }
 
@@ -97,18 +98,19 @@ public final class PartialCopyCleaner {
      *
      * @param directory the receive directory, which contains the partial copies
      */
-    static void removeOthers(Path directory, TransferHeader header) throws StoreException {
-        Set<Path> own =
-                CopyName.all(directory, header).stream().map(CopyName::part).collect(Collectors.toSet());
+    static void removeOtherVersions(Path directory, TransferHeader header) throws StoreException {
+        Set<Path> own = PartialCopyPaths.all(directory, header).stream()
+                .map(PartialCopyPaths::part)
+                .collect(Collectors.toSet());
         Pattern sameName = Pattern.compile(
-                "\\." + Pattern.quote(header.fileName()) + "\\.[0-9a-f]{16}" + Pattern.quote(SafeName.PART),
+                "\\." + Pattern.quote(header.fileName()) + "\\.[0-9a-f]{16}" + Pattern.quote(SafeName.PART_SUFFIX),
                 Pattern.DOTALL);
         try (DirectoryStream<Path> parts = Files.newDirectoryStream(
                 directory,
                 file -> sameName.matcher(String.valueOf(file.getFileName())).matches())) {
             for (Path part : parts) {
                 if (!own.contains(part)) {
-                    removeUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE), lastWrite(part));
+                    removeUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE_SUFFIX), lastWrite(part));
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
@@ -130,14 +132,14 @@ public final class PartialCopyCleaner {
         for (Path entry : entries) {
             if (isTemporary(entry) && stems.add(stem(entry))) {
                 String stem = stem(entry);
-                Path part = entry.resolveSibling(stem + SafeName.PART);
-                Path state = part.resolveSibling(stem + SafeName.STATE);
+                Path part = entry.resolveSibling(stem + SafeName.PART_SUFFIX);
+                Path state = part.resolveSibling(stem + SafeName.STATE_SUFFIX);
                 Instant written = Instant.ofEpochMilli(
                         Math.max(part.toFile().lastModified(), state.toFile().lastModified()));
                 items.add(new StoredItem(
                         StorageKind.PARTIAL,
                         stem.substring(1, stem.lastIndexOf('.')),
-                        List.of(part, state, part.resolveSibling(stem + SafeName.TREE)),
+                        List.of(part, state, part.resolveSibling(stem + SafeName.TREE_SUFFIX)),
                         written,
                         LockedFile.isOpen(part)
                                 ? Optional.empty()
@@ -163,7 +165,7 @@ public final class PartialCopyCleaner {
             boolean hasPart = Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);
             if (newest.plus(keep).isAfter(clock.instant())) {
                 if (hasPart) {
-                    closeToOthers(part, state);
+                    restrictToOwner(part, state);
                 }
                 return;
             }
@@ -181,13 +183,13 @@ public final class PartialCopyCleaner {
      * Restricts the permissions of a copy that an earlier Banyan release left readable for other users. A locked copy
      * keeps its permissions, because its transfer may be about to rename it to the final file.
      */
-    private static void closeToOthers(Path part, Path state) throws IOException {
+    private static void restrictToOwner(Path part, Path state) throws IOException {
         boolean hasState = Files.isRegularFile(state, LinkOption.NOFOLLOW_LINKS);
         if (PrivateFile.isOpenToOthers(part) || (hasState && PrivateFile.isOpenToOthers(state))) {
             Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
             if (locked.isPresent()) {
                 if (hasState) {
-                    PrivateFile.closeToOthers(state);
+                    PrivateFile.restrictToOwner(state);
                 }
                 locked.get().close();
             }
@@ -203,7 +205,7 @@ public final class PartialCopyCleaner {
         }
         try {
             removeLogged(state, lastWrite);
-            RecursiveDelete.delete(part.resolveSibling(stem(part) + SafeName.TREE));
+            RecursiveDelete.delete(part.resolveSibling(stem(part) + SafeName.TREE_SUFFIX));
             removeLogged(part, lastWrite);
             return true;
         } finally {

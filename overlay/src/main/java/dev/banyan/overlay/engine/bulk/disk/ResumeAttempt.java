@@ -29,10 +29,10 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
         ResumeFile state = null;
         try {
             state = ResumeFile.open(path, header, opener);
-            Optional<String> unusable = partBytes > header.fileBytes()
+            Optional<String> unusableReason = partBytes > header.fileBytes()
                     ? Optional.of("it has " + partBytes + " bytes instead of at most " + header.fileBytes())
-                    : state.unusable();
-            if (partBytes >= 0 && unusable.isEmpty()) {
+                    : state.unusableReason();
+            if (partBytes >= 0 && unusableReason.isEmpty()) {
                 return new ResumeAttempt(state, Optional.of(state.read()));
             }
             if (partBytes > 0) {
@@ -40,7 +40,7 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
                         "transfer {} discards the partial copy of {} and starts from the beginning: {}",
                         header.id(),
                         header.fileName(),
-                        unusable.orElse(""));
+                        unusableReason.orElse(""));
             }
             state.reset();
             return new ResumeAttempt(state, Optional.empty());

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state file of a partial copy. It records (<em>claims</em>) the written chunks, and stores their digest pages, so
- * that a restarted node or a later transfer with the same {@linkplain CopyName#keys key} can resume the copy. For
+ * that a restarted node or a later transfer with the same {@linkplain PartialCopyPaths#keys key} can resume the copy. For
  * content of known length, the layout is:
  * <pre>
  * identity   magic, u32 version, SHA-256 of the key, u32 chunk size; 64 bytes in all
@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 final class ResumeFile {
     private static final Logger LOG = LoggerFactory.getLogger(ResumeFile.class);
     private static final byte[] MAGIC = "Banyan resume\n".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEY_AT = MAGIC.length + Integer.BYTES;
-    private static final int CHUNK_BYTES_AT = KEY_AT + Digests.DIGEST_BYTES;
+    private static final int KEY_OFFSET = MAGIC.length + Integer.BYTES;
+    private static final int CHUNK_SIZE_OFFSET = KEY_OFFSET + Digests.DIGEST_BYTES;
     private static final byte CLAIMED = 1;
 
     private final Path path;
@@ -61,13 +61,13 @@ final class ResumeFile {
     /** The digest pages that this object has stored, by page number. */
     private final BitSet written = new BitSet();
 
-    private boolean faulty;
+    private boolean claimsDisabled;
 
     private ResumeFile(Path path, TransferHeader header, FileChannel channel) {
         this.path = path;
         this.header = header;
         this.layout = ResumeLayout.of(header);
-        this.keyDigests = CopyName.keys(header).stream()
+        this.keyDigests = PartialCopyPaths.keys(header).stream()
                 .map(key -> Digests.ofAll(List.of(key.getBytes(StandardCharsets.UTF_8))))
                 .toList();
         this.headerDigest = digestOf(header);
@@ -83,12 +83,12 @@ final class ResumeFile {
             Files.delete(path);
         }
         FileChannel channel = PrivateFile.open(path, opener);
-        PrivateFile.closeToOthers(path);
+        PrivateFile.restrictToOwner(path);
         return new ResumeFile(path, header, channel);
     }
 
     /** Returns the reason why the file cannot be used for this transfer; empty if it can. */
-    Optional<String> unusable() throws IOException {
+    Optional<String> unusableReason() throws IOException {
         long size = channel.size();
         if (size < ResumeLayout.IDENTITY_BYTES) {
             return Optional.of(
@@ -102,7 +102,8 @@ final class ResumeFile {
         if (version != layout.version()) {
             return Optional.of("its state file has version " + version + ", expected " + layout.version());
         }
-        if (keyDigests.stream().noneMatch(key -> Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, key, 0, key.length))) {
+        if (keyDigests.stream()
+                .noneMatch(key -> Arrays.equals(found, KEY_OFFSET, CHUNK_SIZE_OFFSET, key, 0, key.length))) {
             return Optional.of("its state file belongs to another file");
         }
         return writtenLayout(found).isPresent() ? Optional.empty() : Optional.of("its state file is corrupt");
@@ -110,12 +111,12 @@ final class ResumeFile {
 
     /** Returns the layout in which the file was written; empty if its chunk size or its length is invalid. */
     private Optional<ResumeLayout> writtenLayout(byte[] identity) throws IOException {
-        return layout.written(ByteBuffer.wrap(identity).getInt(CHUNK_BYTES_AT), channel.size());
+        return layout.ofExistingFile(ByteBuffer.wrap(identity).getInt(CHUNK_SIZE_OFFSET), channel.size());
     }
 
     /**
      * Reads the claims, and the valid digest pages that cover the claimed chunks. If the file was written with another
-     * chunk size, it is first rewritten with converted claims and without pages. Call only if {@link #unusable} is
+     * chunk size, it is first rewritten with converted claims and without pages. Call only if {@link #unusableReason} is
      * empty.
      */
     PartialCopy read() throws IOException {
@@ -130,9 +131,9 @@ final class ResumeFile {
         }
         TreeMap<Integer, byte[]> pages = new TreeMap<>();
         for (int page = 0; page < header.pageCount(); page++) {
-            int first = header.firstChunk(page);
+            int first = header.firstChunkOfPage(page);
             int firstClaimed = claimed.nextSetBit(first);
-            boolean isClaimed = firstClaimed >= 0 && firstClaimed < first + header.pageChunks(page);
+            boolean isClaimed = firstClaimed >= 0 && firstClaimed < first + header.chunkCountOfPage(page);
             byte[] digests = isClaimed ? readPage(page) : null;
             if (digests != null) {
                 pages.put(page, digests);
@@ -164,7 +165,7 @@ final class ResumeFile {
      */
     private byte @Nullable [] readPage(int page) throws IOException {
         int bytes = header.pageBytes(page);
-        byte[] slot = read(layout.pageAt(page), bytes + Digests.DIGEST_BYTES);
+        byte[] slot = read(layout.pageOffset(page), bytes + Digests.DIGEST_BYTES);
         byte[] digests = Arrays.copyOf(slot, bytes);
         return Arrays.equals(checksum(page, digests), 0, Digests.DIGEST_BYTES, slot, bytes, slot.length)
                 ? digests
@@ -180,7 +181,7 @@ final class ResumeFile {
     private void reset(byte[] claims) throws IOException {
         channel.truncate(0);
         write(layout.initialBytes() - 1, new byte[1]);
-        write(layout.claimAt(0), claims);
+        write(layout.claimOffset(0), claims);
         write(0, identity());
     }
 
@@ -190,7 +191,7 @@ final class ResumeFile {
      * @param page supplies the chunk's digest page in its wire format; called once per page
      */
     synchronized void claim(int index, Supplier<byte[]> page) {
-        if (faulty) {
+        if (claimsDisabled) {
             return;
         }
         try {
@@ -200,16 +201,16 @@ final class ResumeFile {
                 byte[] digests = page.get();
                 ByteBuffer slot = ByteBuffer.allocate(digests.length + Digests.DIGEST_BYTES);
                 write(
-                        layout.pageAt(number),
+                        layout.pageOffset(number),
                         slot.put(digests).put(checksum(number, digests)).array());
                 written.set(number);
             }
-            write(layout.claimAt(index), new byte[] {CLAIMED});
+            write(layout.claimOffset(index), new byte[] {CLAIMED});
             claimed.set(index);
         } catch (ClosedChannelException e) {
-            faulty = true; // The transfer has ended; an unclaimed chunk is merely received again.
+            claimsDisabled = true; // The transfer has ended; an unclaimed chunk is merely received again.
         } catch (IOException e) {
-            faulty = true;
+            claimsDisabled = true;
             LOG.warn("transfer {} will not be resumable: cannot write {}: {}", header.id(), path, e.toString());
         }
     }
@@ -255,7 +256,7 @@ final class ResumeFile {
         if (header.kind().cacheKey().isPresent()) {
             // Equal cache keys mean equal content, so the digest omits the transfer and its source. The pages then
             // remain valid when another member takes over the download.
-            String content = header.fileKey() + "/" + header.chunkBytes();
+            String content = header.partialCopyKey() + "/" + header.chunkBytes();
             return Digests.ofAll(List.of(content.getBytes(StandardCharsets.UTF_8)));
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -285,6 +286,6 @@ final class ResumeFile {
     }
 
     private void write(long position, byte[] bytes) throws IOException {
-        Positional.write(channel, position, Unpooled.wrappedBuffer(bytes));
+        PositionalIo.write(channel, position, Unpooled.wrappedBuffer(bytes));
     }
 }

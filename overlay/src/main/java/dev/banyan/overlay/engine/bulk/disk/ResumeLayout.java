@@ -22,10 +22,10 @@ sealed interface ResumeLayout {
     /** Identifies the layout on disk. */
     int version();
 
-    long claimAt(int index);
+    long claimOffset(int index);
 
     /** The offset of a digest page, which its checksum directly follows. */
-    long pageAt(int page);
+    long pageOffset(int page);
 
     /** Returns the length of a new file, in which no chunk is marked as written. */
     long initialBytes();
@@ -34,7 +34,7 @@ sealed interface ResumeLayout {
      * Returns the layout of an existing file that was written for the given chunk size and has the given length; empty
      * if the transfer cannot be resumed from such a file.
      */
-    Optional<ResumeLayout> written(int chunkBytes, long fileBytes);
+    Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes);
 
     /** Reads the claims, one byte for each chunk, from a file of this length. */
     byte[] readClaims(Reader file, long fileBytes) throws IOException;
@@ -47,26 +47,26 @@ sealed interface ResumeLayout {
         }
 
         @Override
-        public long claimAt(int index) {
+        public long claimOffset(int index) {
             return IDENTITY_BYTES + (long) index;
         }
 
         @Override
-        public long pageAt(int page) {
+        public long pageOffset(int page) {
             // Each page is followed by its checksum. If pages have one chunk each, every page also has room for the
             // digest of the whole content, although only the last page contains that digest.
             int digests = header.chunksPerPage() + (header.chunksPerPage() == 1 ? 2 : 1);
-            return claimAt(header.chunkCount()) + (long) page * digests * Digests.DIGEST_BYTES;
+            return claimOffset(header.chunkCount()) + (long) page * digests * Digests.DIGEST_BYTES;
         }
 
         @Override
         public long initialBytes() {
             int last = header.pageCount() - 1;
-            return last < 0 ? IDENTITY_BYTES : pageAt(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
+            return last < 0 ? IDENTITY_BYTES : pageOffset(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
         }
 
         @Override
-        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes) {
             try {
                 ResumeLayout layout = new Fixed(header.withChunkBytes(chunkBytes));
                 return layout.initialBytes() == fileBytes ? Optional.of(layout) : Optional.empty();
@@ -77,7 +77,7 @@ sealed interface ResumeLayout {
 
         @Override
         public byte[] readClaims(Reader file, long fileBytes) throws IOException {
-            return file.read(claimAt(0), header.chunkCount());
+            return file.read(claimOffset(0), header.chunkCount());
         }
     }
 
@@ -94,13 +94,13 @@ sealed interface ResumeLayout {
         }
 
         @Override
-        public long claimAt(int index) {
+        public long claimOffset(int index) {
             return IDENTITY_BYTES + (long) index * SLOT_BYTES;
         }
 
         @Override
-        public long pageAt(int page) {
-            return claimAt(page) + 1;
+        public long pageOffset(int page) {
+            return claimOffset(page) + 1;
         }
 
         @Override
@@ -114,7 +114,7 @@ sealed interface ResumeLayout {
          * claims that were written for another chunk size.
          */
         @Override
-        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes) {
             return chunkBytes == header.chunkBytes() ? Optional.of(this) : Optional.empty();
         }
 
@@ -122,7 +122,7 @@ sealed interface ResumeLayout {
         public byte[] readClaims(Reader file, long fileBytes) throws IOException {
             byte[] claims = new byte[(int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
             for (int index = 0; index < claims.length; index++) {
-                claims[index] = file.read(claimAt(index), 1)[0];
+                claims[index] = file.read(claimOffset(index), 1)[0];
             }
             return claims;
         }

@@ -14,13 +14,13 @@ public final class SafeName {
     /** The longest file name, in UTF-8 bytes, that common file systems accept. */
     static final int NAME_BYTES_MAX = 255;
 
-    static final String PART = ".part";
+    static final String PART_SUFFIX = ".part";
 
     /** The suffix of a {@link ResumeFile}. */
-    static final String STATE = ".state";
+    static final String STATE_SUFFIX = ".state";
 
     /** The suffix of the directory into which a received directory is unpacked. */
-    static final String TREE = ".tree";
+    static final String TREE_SUFFIX = ".tree";
 
     private SafeName() {}
 
@@ -57,7 +57,7 @@ public final class SafeName {
         if (refusal.isPresent()) {
             throw new StoreException(StoreException.Kind.NAME_REFUSED, refusal.get());
         }
-        return inside(directory, name);
+        return resolveInside(directory, name);
     }
 
     /** Returns the reason why a system cannot store a file under this name; empty if it can. Does not block. */
@@ -69,11 +69,11 @@ public final class SafeName {
      * Returns the path of the hidden file {@code .NAME.<transfer>SUFFIX} next to the final file. {@code NAME} is
      * truncated so that the result fits the file system's limit with any of the suffixes.
      *
-     * @param suffix {@link #PART}, {@link #STATE} or {@link #TREE}
+     * @param suffix {@link #PART_SUFFIX}, {@link #STATE_SUFFIX} or {@link #TREE_SUFFIX}
      */
-    static Path temporary(Path directory, String name, String transfer, String suffix) throws StoreException {
+    static Path temporaryPath(Path directory, String name, String transfer, String suffix) throws StoreException {
         String tail = "." + transfer + suffix;
-        int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE);
+        int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE_SUFFIX);
         if (room < 1) {
             throw refused(transfer, "the transfer ID is too long for a file name");
         }
@@ -88,10 +88,10 @@ public final class SafeName {
      * Refuses a name that the file system treats as the name of another existing file. This happens on file systems
      * that ignore case or Unicode normalization. Storing the received file would replace that other file.
      */
-    static void requireOwnName(Path target) throws StoreException {
+    static void requireNoNameClash(Path target) throws StoreException {
         Optional<Path> other;
         try {
-            other = NameRules.namesake(target);
+            other = NameRules.findAlias(target);
         } catch (IOException e) {
             throw StoreException.of("list", target.resolveSibling(""), e);
         }
@@ -102,7 +102,7 @@ public final class SafeName {
         }
     }
 
-    private static Path inside(Path directory, String name) throws StoreException {
+    private static Path resolveInside(Path directory, String name) throws StoreException {
         Path base = directory.toAbsolutePath().normalize();
         try {
             Path resolved = base.resolve(name).normalize();

@@ -28,8 +28,8 @@ public interface SourceContent extends ChunkFile, Closeable {
     /** Reads the whole content into an array, and fails if it changes meanwhile. Use only for small content. */
     default byte[] readAll() throws StoreException {
         byte[] bytes = readOnce();
-        if (isMutable() && !Arrays.equals(bytes, readOnce())) {
-            throw changed();
+        if (mayChangeUndetected() && !Arrays.equals(bytes, readOnce())) {
+            throw changedException();
         }
         return bytes;
     }
@@ -40,21 +40,21 @@ public interface SourceContent extends ChunkFile, Closeable {
         return bytes;
     }
 
-    /** If {@link #isMutable} holds, reads the chunks again, and fails if any chunk has changed since its first read. */
+    /** If {@link #mayChangeUndetected} holds, reads the chunks again, and fails if any chunk has changed since its first read. */
     default void requireUnchanged(
             IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
             throws StoreException {
-        for (int chunk : isMutable() ? chunks.toArray() : new int[0]) {
+        for (int chunk : mayChangeUndetected() ? chunks.toArray() : new int[0]) {
             long position = (long) chunk * chunkBytes;
             read(position, (int) Math.min(chunkBytes, sizeBytes() - position), buffer.clear());
             if (!isUnchanged.test(chunk, buffer)) {
-                throw changed();
+                throw changedException();
             }
         }
     }
 
     /** Whether another program can change the content without making reads fail, for example through a memory mapping. */
-    default boolean isMutable() {
+    default boolean mayChangeUndetected() {
         return false;
     }
 
@@ -62,14 +62,14 @@ public interface SourceContent extends ChunkFile, Closeable {
      * Whether the change time (ctime) of any of the content's files has changed since the content was opened. A writer
      * can restore a file's modification time, but not its change time.
      */
-    default boolean isTouched() {
+    default boolean hasNewChangeTime() {
         return false;
     }
 
     /**
      * Writes cached changes to the disk, so that the next write through a memory mapping updates the change time.
      *
-     * @return whether {@link #isTouched} shows every later change
+     * @return whether {@link #hasNewChangeTime} shows every later change
      */
     default boolean flush() {
         return false;
@@ -81,7 +81,7 @@ public interface SourceContent extends ChunkFile, Closeable {
     }
 
     /** Returns the exception to throw when two reads of the same range have returned different bytes. */
-    default StoreException changed() {
+    default StoreException changedException() {
         return new StoreException(
                 StoreException.Kind.SOURCE_CHANGED,
                 path() + " changed while it was being sent; send it again when it is no longer being modified");
@@ -94,7 +94,7 @@ public interface SourceContent extends ChunkFile, Closeable {
      *
      * @throws StoreException if the content has been modified, renamed or removed since it was opened
      */
-    void keep(FileMetadata metadata) throws StoreException;
+    void keepAsReceived(FileMetadata metadata) throws StoreException;
 
     @Override
     void close() throws StoreException;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.FileStatus;
-import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SourceFile implements SourceContent {
     /** Stands for undecodable bytes in a path. */
-    private static final char UNREADABLE = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private final Path path;
     private final FileChannel channel;
     private volatile DirectFile reader;
     private final long sizeBytes;
-    private volatile Replacement.@Nullable Handle tracked;
+    private volatile AtomicRenamer.@Nullable Handle replacementHandle;
     private volatile FileTime modified;
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
@@ -73,18 +73,18 @@ public final class SourceFile implements SourceContent {
             try {
                 BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
                 FileMetadata metadata = FileAttributes.of(path, attributes);
-                if (GeneratedContent.isIn(channel)) {
+                if (GeneratedContent.isGenerated(channel)) {
                     try (FileChannel generated = channel) {
-                        return nameless(path, GeneratedContent.copyOf(path, generated), metadata);
+                        return ofUnlinked(path, GeneratedContent.copyOf(path, generated), metadata);
                     }
                 }
                 SourceFile file = new SourceFile(
                         path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
-                file.changed = FileStatus.targetChanged(path);
+                file.changed = FileStatus.targetChangeTime(path);
                 if (DirectFile.displacesCache(file.sizeBytes)) {
                     file.bypassCache(opener);
                 }
-                return file.trackedBy(opener.replacement());
+                return file.registerWith(opener.replacement());
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -103,7 +103,7 @@ public final class SourceFile implements SourceContent {
     }
 
     private void bypassCache(FileOpener opener) throws IOException {
-        DirectFile direct = DirectFile.reading(path, channel, sizeBytes, opener);
+        DirectFile direct = DirectFile.openForReading(path, channel, sizeBytes, opener);
         try {
             // Another file may have been moved to this path since the first channel was opened.
             if (isAtItsPath()) {
@@ -124,7 +124,7 @@ public final class SourceFile implements SourceContent {
                 throw StoreException.of("open", path, e);
             }
         }
-        return path.toString().indexOf(UNREADABLE) < 0
+        return path.toString().indexOf(REPLACEMENT_CHARACTER) < 0
                 ? "it does not exist"
                 : "its name is not valid UTF-8; rename the file, or pipe its content under another"
                         + " name: banyan send - --name NAME < FILE";
@@ -135,11 +135,11 @@ public final class SourceFile implements SourceContent {
     }
 
     /** Wraps an open file that has been unlinked. Any file that is now at its {@code previous} path is unrelated. */
-    public static SourceFile nameless(Path previous, FileChannel channel, long sizeBytes) {
+    public static SourceFile ofUnlinked(Path previous, FileChannel channel, long sizeBytes) {
         return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
 
-    private static SourceFile nameless(Path path, FileChannel content, FileMetadata metadata) throws IOException {
+    private static SourceFile ofUnlinked(Path path, FileChannel content, FileMetadata metadata) throws IOException {
         return new SourceFile(path, content, content.size(), metadata, FileTime.fromMillis(0), new Object());
     }
 
@@ -149,7 +149,7 @@ public final class SourceFile implements SourceContent {
      * @param path the path that the file has or is about to get
      * @param channel closed when the result is closed
      */
-    static SourceFile received(Path path, FileChannel channel, BasicFileAttributes attributes) {
+    static SourceFile ofReceived(Path path, FileChannel channel, BasicFileAttributes attributes) {
         return new SourceFile(
                 path,
                 channel,
@@ -163,8 +163,8 @@ public final class SourceFile implements SourceContent {
      * Registers the open file with {@code replacement}. On a system that cannot replace open files, {@code replacement}
      * closes this file before it installs a newer version. Call once the file is at its path.
      */
-    SourceFile trackedBy(Replacement replacement) throws StoreException {
-        tracked = replacement.track(path, channel);
+    SourceFile registerWith(AtomicRenamer replacement) throws StoreException {
+        replacementHandle = replacement.track(path, channel);
         if (!channel.isOpen()) {
             close();
         }
@@ -182,12 +182,12 @@ public final class SourceFile implements SourceContent {
     }
 
     /** Overrides the mode that {@link #metadata} returns. The file on disk does not change. */
-    public void announceMode(int mode) {
+    public void overrideMode(int mode) {
         metadata = new FileMetadata(mode, metadata.modifiedNanos());
     }
 
     /**
-     * The mode and modification time of the file when it was opened, unless {@link #announceMode} has overridden the
+     * The mode and modification time of the file when it was opened, unless {@link #overrideMode} has overridden the
      * mode. Returns {@link FileMetadata#UNKNOWN} for a file that was wrapped after it had been received or unlinked.
      */
     @Override
@@ -241,8 +241,8 @@ public final class SourceFile implements SourceContent {
             // The file has been renamed or removed.
             return;
         } catch (IOException e) {
-            Replacement.Handle handle = tracked;
-            if (handle != null && handle.isDisplaced()) {
+            AtomicRenamer.Handle handle = replacementHandle;
+            if (handle != null && handle.wasClosedForRename()) {
                 throw changed("this node has closed it in order to replace it with a newer version");
             }
             throw StoreException.of("inspect", path, e);
@@ -252,7 +252,7 @@ public final class SourceFile implements SourceContent {
     /** Closes the file; running reads fail. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        try (Closeable unused = Objects.<Closeable>requireNonNullElse(tracked, channel)) {
+        try (Closeable unused = Objects.<Closeable>requireNonNullElse(replacementHandle, channel)) {
             reader.close();
         } catch (IOException e) {
             throw StoreException.of("close", path, e);
@@ -264,7 +264,7 @@ public final class SourceFile implements SourceContent {
      * content. {@link #checkUnchanged} accepts the new modification time. No thread may read the file during this call.
      */
     @Override
-    public void keep(FileMetadata incoming) throws StoreException {
+    public void keepAsReceived(FileMetadata incoming) throws StoreException {
         checkUnchanged();
         if (!isAtItsPath()) {
             throw new StoreException(
@@ -281,17 +281,17 @@ public final class SourceFile implements SourceContent {
     }
 
     @Override
-    public boolean isTouched() {
+    public boolean hasNewChangeTime() {
         try {
             Instant before = changed;
-            return before != null && !before.equals(FileStatus.targetChanged(path));
+            return before != null && !before.equals(FileStatus.targetChangeTime(path));
         } catch (IOException e) {
             return true;
         }
     }
 
     @Override
-    public boolean isMutable() {
+    public boolean mayChangeUndetected() {
         return changed != null;
     }
 

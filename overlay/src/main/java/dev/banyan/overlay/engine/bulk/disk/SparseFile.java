@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A file that is written in any order, and in which runs of zeros remain holes that occupy no disk space.
  *
- * <p>Nothing is written for a hole, so until {@link #complete} the file may be too short for its trailing zeros. Reads
+ * <p>Nothing is written for a hole, so until {@link #extendToFullLength} the file may be too short for its trailing zeros. Reads
  * return those zeros anyway.
  *
  * <p>Blocking; several threads may read and write at once, as long as their writes do not overlap.
  */
-public final class SparseFile implements CopyContent {
+public final class SparseFile implements IncomingContent {
     /** Holes are aligned to this size, the block size of most file systems. */
     static final int BLOCK_BYTES = 4096;
 
@@ -37,7 +37,7 @@ public final class SparseFile implements CopyContent {
      * Wraps an open file.
      *
      * @param channel the file, which may hold older content
-     * @param sizeBytes the final size; for piped input, an upper bound until {@link #endsAt} is called
+     * @param sizeBytes the final size; for piped input, an upper bound until {@link #setFinalLength} is called
      */
     public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
         this(DirectFile.buffered(channel), sizeBytes);
@@ -52,7 +52,7 @@ public final class SparseFile implements CopyContent {
     }
 
     /** Sets the final length of content whose size was not known in advance, and truncates older content beyond that length. */
-    void endsAt(long bytes) throws IOException {
+    void setFinalLength(long bytes) throws IOException {
         requireNotTruncated();
         sizeBytes = bytes;
         if (previousBytes > bytes) {
@@ -103,11 +103,11 @@ public final class SparseFile implements CopyContent {
             return true;
         }
         ByteBuf previous = Unpooled.wrappedBuffer(new byte[length]).clear();
-        Positional.readUpToEnd(channel, position, length, previous);
+        PositionalIo.readUpToEnd(channel, position, length, previous);
         return isZeros(previous.nioBuffer());
     }
 
-    /** As {@link CopyContent#read}; throws {@link EOFException} if another process has truncated the file. */
+    /** As {@link IncomingContent#read}; throws {@link EOFException} if another process has truncated the file. */
     @Override
     public void read(long position, int length, ByteBuf into) throws IOException {
         int missing = length - file.read(position, length, into);
@@ -118,10 +118,10 @@ public final class SparseFile implements CopyContent {
     }
 
     @Override
-    public void complete() throws IOException {
+    public void extendToFullLength() throws IOException {
         requireNotTruncated();
         if (channel.size() < sizeBytes) {
-            Positional.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
+            PositionalIo.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
         }
         if (channel.size() != sizeBytes) {
             throw new IOException("it has " + channel.size() + " bytes instead of " + sizeBytes
@@ -133,7 +133,7 @@ public final class SparseFile implements CopyContent {
      * As {@link #write}. Returns a lower bound of the file's length, which holds unless another process has truncated
      * the file.
      */
-    public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
+    public long writeAndGetMinLength(long position, ByteBuf bytes) throws IOException {
         write(position, bytes);
         return writtenBytes.get();
     }

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class StoreException extends IOException {
     }
 
     /** Returns a failure of the kind {@link Kind#NAME_REFUSED}. */
-    public static StoreException refused(String message) {
+    public static StoreException nameRefused(String message) {
         return new StoreException(Kind.NAME_REFUSED, message);
     }
 
@@ -57,7 +57,7 @@ public final class StoreException extends IOException {
     /**
      * Converts an I/O error into a {@code StoreException} whose message names the action and the path. If {@code fault}
      * is already a {@code StoreException}, it is returned unchanged. A {@link NoSpaceException} or {@link
-     * Replacement.InUseException} keeps its own message.
+     * AtomicRenamer.InUseException} keeps its own message.
      */
     public static StoreException of(String action, Path path, IOException fault) {
         if (fault instanceof StoreException known) {
@@ -66,11 +66,11 @@ public final class StoreException extends IOException {
         if (fault instanceof NoSpaceException) {
             return new StoreException(Kind.DISK_FULL, String.valueOf(fault.getMessage()), fault);
         }
-        if (fault instanceof Replacement.InUseException) {
+        if (fault instanceof AtomicRenamer.InUseException) {
             return new StoreException(Kind.IO, String.valueOf(fault.getMessage()), fault);
         }
         String text = UntrustedText.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
-        if (FullDiskText.isIn(text)) {
+        if (FullDiskText.indicatesFullDisk(text)) {
             return new StoreException(
                     Kind.DISK_FULL,
                     "disk full: cannot " + action + " " + path + " (" + text

@@ -18,7 +18,7 @@ public final class StoredName {
     /** The subdirectory of a version that holds its files. */
     public static final String FILES = "files";
 
-    private static final String VERSIONS = ".versions";
+    private static final String VERSIONS_SUFFIX = ".versions";
 
     private StoredName() {}
 
@@ -28,29 +28,29 @@ public final class StoredName {
      */
     public static Path versions(Path target) {
         String name = String.valueOf(target.getFileName());
-        return name.startsWith(".") ? hiddenVersions(target) : target.resolveSibling(name + VERSIONS);
+        return name.startsWith(".") ? hiddenVersionsDirectory(target) : target.resolveSibling(name + VERSIONS_SUFFIX);
     }
 
     /**
      * Returns the hidden directory in which earlier releases of Banyan stored the versions. This directory is also used
      * if an unrelated file or directory occupies the path that {@link #versions} returns.
      */
-    public static Path hiddenVersions(Path target) {
-        return target.resolveSibling("." + target.getFileName() + VERSIONS);
+    public static Path hiddenVersionsDirectory(Path target) {
+        return target.resolveSibling("." + target.getFileName() + VERSIONS_SUFFIX);
     }
 
-    /** Whether this is a directory with the name of {@link #versions} or {@link #hiddenVersions}. */
-    public static boolean isVersions(Path path) {
+    /** Whether this is a directory with the name of {@link #versions} or {@link #hiddenVersionsDirectory}. */
+    public static boolean isVersionsDirectory(Path path) {
         String name = String.valueOf(path.getFileName());
-        return name.length() > VERSIONS.length() + (name.startsWith(".") ? 1 : 0)
-                && name.endsWith(VERSIONS)
+        return name.length() > VERSIONS_SUFFIX.length() + (name.startsWith(".") ? 1 : 0)
+                && name.endsWith(VERSIONS_SUFFIX)
                 && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Returns the name of the received directory whose versions are stored in {@code versions}. */
-    public static String ofVersions(Path versions) {
+    public static String nameFromVersionsDirectory(Path versions) {
         String name = String.valueOf(versions.getFileName());
-        return name.substring(name.startsWith(".") ? 1 : 0, name.length() - VERSIONS.length());
+        return name.substring(name.startsWith(".") ? 1 : 0, name.length() - VERSIONS_SUFFIX.length());
     }
 
     /** Whether this is the link to a version of a received directory. */
@@ -83,7 +83,7 @@ public final class StoredName {
         Path files = linked.normalize();
         int count = files.getNameCount();
         if (count >= 3 && files.endsWith(FILES)) {
-            for (Path versions : List.of(versions(target), hiddenVersions(target))) {
+            for (Path versions : List.of(versions(target), hiddenVersionsDirectory(target))) {
                 Path version = versions.resolve(files.getName(count - 2));
                 Path own = version.resolve(FILES);
                 if (own.normalize().equals(files)

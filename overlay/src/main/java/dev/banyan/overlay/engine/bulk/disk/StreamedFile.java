@@ -136,8 +136,8 @@ public final class StreamedFile implements ChunkFile {
      * Converts this file into an ordinary source file of known length. This is for input that has ended before its
      * transfer was announced to the other members. Do not use this object afterwards.
      */
-    public SourceFile whole() {
-        return SourceFile.nameless(previousPath, file.detach(), sizeBytes);
+    public SourceFile toSourceFile() {
+        return SourceFile.ofUnlinked(previousPath, file.detach(), sizeBytes);
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class VersionedName {
                     + "|(?:b|build|r|rev)?[1-9]\\d*+(?=\\.(?:[jwe]ar|tgz|tar\\.gz|zip)$))(?![a-z0-9])",
             Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern QUALIFIED = Pattern.compile(
+    private static final Pattern VERSION_WITH_QUALIFIERS = Pattern.compile(
             "\\*(?:[-+._~]?(?:\\*|snapshot|release|final|dirty|(?:rc|alpha|beta|dev|build|m)?\\d++)(?![a-z])){1,8}",
             Pattern.CASE_INSENSITIVE);
 
@@ -39,7 +39,9 @@ public final class VersionedName {
      * qualifier that follows a version, such as {@code -SNAPSHOT} or {@code -rc1}, counts as part of the version.
      */
     public static String family(String name) {
-        return QUALIFIED.matcher(VERSION.matcher(name).replaceAll("*")).replaceAll("*");
+        return VERSION_WITH_QUALIFIERS
+                .matcher(VERSION.matcher(name).replaceAll("*"))
+                .replaceAll("*");
     }
 
     /**
@@ -58,15 +60,15 @@ public final class VersionedName {
             return entries.limit(ENTRIES_MAX)
                     .filter(entry -> !entry.equals(target)
                             && family(String.valueOf(entry.getFileName())).equals(family))
-                    .map(entry -> new Dated(entry, entry.toFile().lastModified()))
-                    .sorted(Comparator.comparingLong(Dated::millis)
+                    .map(entry -> new TimestampedPath(entry, entry.toFile().lastModified()))
+                    .sorted(Comparator.comparingLong(TimestampedPath::millis)
                             // Reproducible builds give all versions the same modification time, so ties are broken by
                             // name.
                             .thenComparingInt(dated -> dated.path().toString().length())
-                            .thenComparing(Dated::path)
+                            .thenComparing(TimestampedPath::path)
                             .reversed())
                     .limit(SIBLINGS_MAX)
-                    .map(Dated::path)
+                    .map(TimestampedPath::path)
                     .toList();
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("cannot look for other versions of {}", target, e);
@@ -74,5 +76,5 @@ public final class VersionedName {
         }
     }
 
-    private record Dated(Path path, long millis) {}
+    private record TimestampedPath(Path path, long millis) {}
 }

@@ -21,9 +21,9 @@ final class BaseSpans {
      * unchanged. The sample shows whether that member resembles the target's changed members, and so is worth
      * tokenising in full.
      */
-    static final int PROBE_BYTES = 1 << 19;
+    static final int SAMPLE_BYTES = 1 << 19;
 
-    private static final double PROBE_SHARE_MIN = 0.1;
+    private static final double SAMPLE_SHARE_MIN = 0.1;
 
     private final List<Span> spans = new ArrayList<>();
     private final BitSet declared = new BitSet();
@@ -42,34 +42,35 @@ final class BaseSpans {
 
     /**
      * Tokenises the base's gzip members, except for those shorter than {@link GzipScanner#MEMBER_BYTES_MIN}. A member
-     * of at least {@link #PROBE_BYTES} bytes that the target contains unchanged is sampled first. The member is omitted if less
-     * than the fraction {@link #PROBE_SHARE_MIN} of the sample occurs in the target's changed members. Returns whether
+     * of at least {@link #SAMPLE_BYTES} bytes that the target contains unchanged is sampled first. The member is omitted if less
+     * than the fraction {@link #SAMPLE_SHARE_MIN} of the sample occurs in the target's changed members. Returns whether
      * any member was omitted for that reason.
      */
-    boolean scan(UnchangedMembers unchanged, CopyFinder changedTokens) throws IOException {
+    boolean tokeniseMembers(UnchangedMembers unchanged, CopyFinder changedTokens) throws IOException {
         spans.clear();
         tokens.truncate(0);
         GzipScanner scanner = new GzipScanner(base, tokens);
         boolean omitted = false;
-        for (long at = scanner.find(0); at >= 0 && spans.size() < SPANS_MAX; ) {
+        for (long at = scanner.findMember(0); at >= 0 && spans.size() < SPANS_MAX; ) {
             int firstSpan = spans.size();
             long tokenStart = tokens.sizeBytes();
-            scanner.open(at);
-            addBlocks(scanner, at + PROBE_BYTES);
+            scanner.openMember(at);
+            addBlocks(scanner, at + SAMPLE_BYTES);
             boolean useful = scanner.end() - at >= GzipScanner.MEMBER_BYTES_MIN;
-            if (scanner.end() - at >= PROBE_BYTES && unchanged.isRetained(at)) {
-                scanner.keep();
-                useful = changedTokens.sampleShare(tokens, tokenStart, tokens.sizeBytes()) >= PROBE_SHARE_MIN;
+            if (scanner.end() - at >= SAMPLE_BYTES && unchanged.isUnchanged(at)) {
+                scanner.keepTokens();
+                useful =
+                        changedTokens.estimateCopyableShare(tokens, tokenStart, tokens.sizeBytes()) >= SAMPLE_SHARE_MIN;
                 omitted |= !useful;
             }
             if (useful) {
                 addBlocks(scanner, Long.MAX_VALUE);
-                scanner.keep();
+                scanner.keepTokens();
             } else {
-                scanner.discard();
+                scanner.discardTokens();
                 spans.subList(firstSpan, spans.size()).clear();
             }
-            at = scanner.find(useful ? scanner.end() : at + 1);
+            at = scanner.findMember(useful ? scanner.end() : at + 1);
         }
         return omitted;
     }
@@ -84,13 +85,13 @@ final class BaseSpans {
         int last = indexOf(position + length - 1);
         for (int i = declared.nextClearBit(indexOf(position)); i <= last; i = declared.nextClearBit(i)) {
             Span span = spans.get(i);
-            patch.number(PatchFormat.SPANS, span.blockCount());
-            patch.number(PatchFormat.SPANS, PatchFormat.zigzag(span.startBit() - lastDeclared.endBit()));
-            patch.number(PatchFormat.SPANS, PatchFormat.zigzag(span.tokenStart() - lastDeclared.tokenEnd()));
+            patch.writeNumber(PatchFormat.SPANS, span.blockCount());
+            patch.writeNumber(PatchFormat.SPANS, PatchFormat.zigzag(span.startBit() - lastDeclared.endBit()));
+            patch.writeNumber(PatchFormat.SPANS, PatchFormat.zigzag(span.tokenStart() - lastDeclared.tokenEnd()));
             lastDeclared = span;
             declared.set(i);
         }
-        patch.number(PatchFormat.SPANS, 0);
+        patch.writeNumber(PatchFormat.SPANS, 0);
     }
 
     private void addBlocks(GzipScanner scanner, long end) throws IOException {
@@ -99,7 +100,7 @@ final class BaseSpans {
             if (block == null) {
                 return;
             }
-            blocks.add(block);
+            blocks.addBaseBlock(block);
             Span last = spans.isEmpty() ? null : spans.get(spans.size() - 1);
             if (last != null && last.endBit() == block.startBit() && last.endBit() - last.startBit() < spanBits) {
                 spans.set(

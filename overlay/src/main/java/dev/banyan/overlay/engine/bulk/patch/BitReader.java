@@ -16,8 +16,8 @@ final class BitReader {
 
     private final PatchInput input;
     private final long sizeBytes;
-    private long start;
-    private int limit;
+    private long bufferOffset;
+    private int limitBit;
 
     BitReader(PatchInput input, int bufferBytes) {
         this.input = input;
@@ -26,17 +26,17 @@ final class BitReader {
     }
 
     long position() {
-        return 8 * start + bit;
+        return 8 * bufferOffset + bit;
     }
 
     void seek(long position) {
-        long offset = position - 8 * start;
-        if (offset >= 0 && offset < limit) {
+        long offset = position - 8 * bufferOffset;
+        if (offset >= 0 && offset < limitBit) {
             bit = (int) offset;
         } else {
-            start = position >>> 3;
+            bufferOffset = position >>> 3;
             bit = (int) (position & 7);
-            limit = 0;
+            limitBit = 0;
         }
     }
 
@@ -46,20 +46,20 @@ final class BitReader {
      * beyond the end, the next call of this method or of {@link #checkWithinInput} throws.
      */
     int fill() throws IOException {
-        if (bit >= limit) {
+        if (bit >= limitBit) {
             refill();
         }
-        return limit;
+        return limitBit;
     }
 
     private void refill() throws IOException {
         seek(position());
-        if (start >= sizeBytes) {
+        if (bufferOffset >= sizeBytes) {
             throw new DeflateException("truncated");
         }
-        int filledBytes = (int) Math.min(buffer.length - SLACK_BYTES, sizeBytes - start);
-        input.read(start, buffer, 0, filledBytes);
-        limit = 8 * (start + filledBytes == sizeBytes ? filledBytes : filledBytes - 8);
+        int filledBytes = (int) Math.min(buffer.length - SLACK_BYTES, sizeBytes - bufferOffset);
+        input.read(bufferOffset, buffer, 0, filledBytes);
+        limitBit = 8 * (bufferOffset + filledBytes == sizeBytes ? filledBytes : filledBytes - 8);
     }
 
     void checkWithinInput() throws DeflateException {

@@ -12,7 +12,7 @@ final class BlockHeader {
     private static final int STORED = 0;
     private static final int FIXED = 1;
     private static final int DYNAMIC = 2;
-    private static final int[] ORDER = {16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15};
+    private static final int[] CODE_LENGTH_ORDER = {16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15};
 
     final HuffmanCode symbols = new HuffmanCode(SYMBOL_TABLE_BITS);
     final HuffmanCode distances = new HuffmanCode(DISTANCE_TABLE_BITS);
@@ -43,8 +43,8 @@ final class BlockHeader {
         Arrays.fill(lengths, 144, 256, (byte) 9);
         Arrays.fill(lengths, 256, 280, (byte) 7);
         Arrays.fill(lengths, 288, 318, (byte) 5);
-        symbols.assign(lengths, 0, 288);
-        distances.assign(lengths, 288, 30);
+        symbols.setCodeLengths(lengths, 0, 288);
+        distances.setCodeLengths(lengths, 288, 30);
     }
 
     private void readDynamic(BitReader in) throws IOException {
@@ -54,16 +54,16 @@ final class BlockHeader {
         if (symbolCount > 286 || distanceCount > 30) {
             throw new DeflateException("too many symbols");
         }
-        for (int i = 0; i < ORDER.length; i++) {
-            lengths[ORDER[i]] = (byte) (i < lengthCount ? in.take(3) : 0);
+        for (int i = 0; i < CODE_LENGTH_ORDER.length; i++) {
+            lengths[CODE_LENGTH_ORDER[i]] = (byte) (i < lengthCount ? in.take(3) : 0);
         }
-        lengthCode.assign(lengths, 0, ORDER.length);
-        int[] table = lengthCode.decoding();
+        lengthCode.setCodeLengths(lengths, 0, CODE_LENGTH_ORDER.length);
+        int[] table = lengthCode.decodingTable();
         for (int at = 0; at < symbolCount + distanceCount; ) {
             at += readLengths(in, table, at, symbolCount + distanceCount);
         }
-        symbols.assign(lengths, 0, symbolCount);
-        distances.assign(lengths, symbolCount, distanceCount);
+        symbols.setCodeLengths(lengths, 0, symbolCount);
+        distances.setCodeLengths(lengths, symbolCount, distanceCount);
     }
 
     /** Reads one code length or one run of code lengths, and returns how many lengths were read. */

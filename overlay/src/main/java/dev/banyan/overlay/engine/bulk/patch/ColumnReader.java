@@ -32,20 +32,20 @@ final class ColumnReader implements Closeable {
         }
     }
 
-    static long within(long value, long min, long max) throws PatchException {
+    static long requireInRange(long value, long min, long max) throws PatchException {
         if (value < min || value > max) {
             throw new PatchException("the patch has the value " + value + " where " + min + " to " + max + " is valid");
         }
         return value;
     }
 
-    long number(int column, long min, long max) throws IOException {
-        return within(number(column), min, max);
+    long readNumber(int column, long min, long max) throws IOException {
+        return requireInRange(readNumber(column), min, max);
     }
 
     /** Reads the column's next number, which is LEB128-encoded and never negative. */
-    long number(int column) throws IOException {
-        byte[] bytes = require(column, 1);
+    long readNumber(int column) throws IOException {
+        byte[] bytes = columnWithRemaining(column, 1);
         long value = 0;
         int at = positions[column];
         for (int shift = 0; shift < 63 && at < bytes.length; shift += 7) {
@@ -60,7 +60,7 @@ final class ColumnReader implements Closeable {
     }
 
     void bytes(int column, byte[] into, int from, int length) throws IOException {
-        byte[] bytes = require(column, length);
+        byte[] bytes = columnWithRemaining(column, length);
         System.arraycopy(bytes, positions[column], into, from, length);
         positions[column] += length;
     }
@@ -72,10 +72,10 @@ final class ColumnReader implements Closeable {
         }
     }
 
-    private byte[] require(int column, int length) throws IOException {
+    private byte[] columnWithRemaining(int column, int length) throws IOException {
         if (length > columns[column].length - positions[column]) {
             readFrame();
-            within(length, 0, columns[column].length);
+            requireInRange(length, 0, columns[column].length);
         }
         return columns[column];
     }
@@ -91,8 +91,8 @@ final class ColumnReader implements Closeable {
         int room = PatchFormat.FRAME_BYTES_MAX;
         for (int column = 0; column < columns.length; column++) {
             ByteBuffer sizes = ByteBuffer.wrap(read(8));
-            int size = (int) within(sizes.getInt(), 0, room);
-            byte[] packed = read((int) within(sizes.getInt(), 0, size));
+            int size = (int) requireInRange(sizes.getInt(), 0, room);
+            byte[] packed = read((int) requireInRange(sizes.getInt(), 0, size));
             columns[column] = packed.length == size ? packed : inflate(packed, size);
             positions[column] = 0;
             room -= size;

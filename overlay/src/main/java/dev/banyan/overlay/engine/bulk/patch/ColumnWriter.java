@@ -47,7 +47,7 @@ final class ColumnWriter implements Closeable {
         write(header, header.length);
     }
 
-    void number(int column, long value) throws IOException {
+    void writeNumber(int column, long value) throws IOException {
         byte[] bytes = reserve(column, 10);
         int at = sizes[column];
         long rest = value;
@@ -100,8 +100,8 @@ final class ColumnWriter implements Closeable {
             endFrame();
         }
         if (sizes[column] + length > columns[column].length) {
-            columns[column] =
-                    Arrays.copyOf(columns[column], Words.powerOfTwo((long) sizes[column] + length, 1, FRAME_BYTES));
+            columns[column] = Arrays.copyOf(
+                    columns[column], Words.clampedPowerOfTwo((long) sizes[column] + length, 1, FRAME_BYTES));
         }
         return columns[column];
     }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class CopyFinder {
     /** Receives the copies of a window in order. */
     @FunctionalInterface
-    interface Copies {
+    interface CopyListener {
         /**
          * Reports that {@code length} bytes at the window's index {@code at} can be copied from {@code sourcePosition}.
-         * The preceding bytes, from {@code insertFrom} to {@code at}, cannot be copied. {@code move} is this copy's
+         * The preceding bytes, from {@code insertFrom} to {@code at}, cannot be copied. {@code displacementChange} is this copy's
          * displacement minus that of the previous copy.
          */
-        void add(int insertFrom, int at, int length, long sourcePosition, long move) throws IOException;
+        void add(int insertFrom, int at, int length, long sourcePosition, long displacementChange) throws IOException;
     }
 
     private static final int FIELD_BYTES = 8;
@@ -52,7 +52,7 @@ final class CopyFinder {
      * Reports the copies for the next window, and returns the index in the window at which the last copy ends; 0 if
      * there is none.
      */
-    int find(byte[] window, int end, Copies copies) throws IOException {
+    int find(byte[] window, int end, CopyListener copies) throws IOException {
         if (index == null && end >= INDEXED_WINDOW_BYTES_MIN) {
             index = new HashIndex(source, indexSlotsMax);
         }
@@ -90,8 +90,8 @@ final class CopyFinder {
      * Estimates, from evenly spaced samples, the fraction of a range of the new content that can be copied. Call it
      * before {@link #find}.
      */
-    double sampleShare(PatchInput content, long from, long to) throws IOException {
-        int size = Words.powerOfTwo(
+    double estimateCopyableShare(PatchInput content, long from, long to) throws IOException {
+        int size = Words.clampedPowerOfTwo(
                 16L * HashIndex.strideBytes(sourceBytes, indexSlotsMax), SAMPLE_BYTES_MIN, PatchFormat.WINDOW_BYTES);
         byte[] sample = new byte[size];
         long[] copiedBytes = {0};
@@ -100,7 +100,7 @@ final class CopyFinder {
             int count = (int) Math.min(size, to - start);
             content.read(start, sample, 0, count);
             origin = start;
-            find(sample, count, (insertFrom, at, length, position, move) -> copiedBytes[0] += length);
+            find(sample, count, (insertFrom, at, length, position, displacementChange) -> copiedBytes[0] += length);
             sampledBytes += count;
             missCount = 0;
         }

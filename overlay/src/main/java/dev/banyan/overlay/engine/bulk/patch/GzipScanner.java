@@ -41,7 +41,7 @@ final class GzipScanner {
     private boolean ended;
 
     /**
-     * The position of the zip entry's data if {@link #find} last stopped at a zip entry. {@link #open} uses this position to
+     * The position of the zip entry's data if {@link #findMember} last stopped at a zip entry. {@link #openMember} uses this position to
      * distinguish zip entries from gzip members.
      */
     private long zipData = -1;
@@ -60,7 +60,7 @@ final class GzipScanner {
      * that is the position after its header. The header is skipped because it contains a timestamp, which would make an
      * unchanged entry look different in each build of the archive.
      */
-    long find(long from) throws IOException {
+    long findMember(long from) throws IOException {
         workLeft -= ATTEMPT_WORK;
         for (long start = from; workLeft > 0 && start + MEMBER_BYTES_MIN <= sizeBytes; ) {
             int count = (int) Math.min(buffer.length - 3, sizeBytes - MEMBER_BYTES_MIN + 1 - start);
@@ -119,16 +119,16 @@ final class GzipScanner {
         return (input.get(position) & 255) | ((input.get(position + 1) & 255) << 8);
     }
 
-    /** Starts the member at the position that {@link #find} has just returned. */
-    void open(long position) throws IOException {
+    /** Starts the member at the position that {@link #findMember} has just returned. */
+    void openMember(long position) throws IOException {
         boolean isZip = position == zipData;
         int flags = isZip ? 0 : input.get(position + 3);
         long at = position + (isZip ? 0 : FIXED_HEADER_BYTES);
         if ((flags & 4) != 0) {
             at += 2 + (input.get(at) & 255) + ((input.get(at + 1) & 255) << 8);
         }
-        at = (flags & 8) != 0 ? skipText(at) : at;
-        at = (flags & 16) != 0 ? skipText(at) : at;
+        at = (flags & 8) != 0 ? skipZeroTerminated(at) : at;
+        at = (flags & 16) != 0 ? skipZeroTerminated(at) : at;
         at += flags & 2;
         workLeft -= at - position;
         memberTokenStart = tokens.sizeBytes();
@@ -146,8 +146,8 @@ final class GzipScanner {
         }
         long startBit = tokeniser.bitPosition();
         try {
-            Tokeniser.Block block = tokeniser.next();
-            ended = tokeniser.wasLast();
+            Tokeniser.Block block = tokeniser.nextBlock();
+            ended = tokeniser.wasLastBlock();
             endBit = block.endBit();
             tokenEnd = block.tokenEnd();
             memberBlockCount++;
@@ -170,18 +170,18 @@ final class GzipScanner {
      * Writes the tokens of the blocks that {@link #nextBlock} has returned for this member to the token file. Tokens of
      * a block that could not be reproduced are discarded.
      */
-    void keep() throws IOException {
+    void keepTokens() throws IOException {
         tokeniser.flush();
         tokens.truncate(tokenEnd);
     }
 
     /** Ends the member and discards its tokens. */
-    void discard() {
+    void discardTokens() {
         tokens.truncate(memberTokenStart);
         blocksLeft += memberBlockCount;
     }
 
-    private long skipText(long from) throws IOException {
+    private long skipZeroTerminated(long from) throws IOException {
         long limit = Math.min(sizeBytes, from + TEXT_BYTES_MAX);
         long at = from;
         while (at < limit && input.get(at) != 0) {

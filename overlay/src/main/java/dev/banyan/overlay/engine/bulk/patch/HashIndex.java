@@ -24,7 +24,7 @@ final class HashIndex {
     HashIndex(PatchInput content, int slotsMax) throws IOException {
         long size = content.sizeBytes();
         strideBytes = strideBytes(size, slotsMax);
-        slots = new int[Words.powerOfTwo(2 * size / strideBytes, 1, slotsMax)];
+        slots = new int[Words.clampedPowerOfTwo(2 * size / strideBytes, 1, slotsMax)];
         int step = Math.max(1 << 14, strideBytes);
         byte[] buffer = new byte[(1 << 14) + KEY_BYTES - 1];
         for (long start = 0; start < size; start += step) {
@@ -36,7 +36,7 @@ final class HashIndex {
 
     /** Returns the distance between indexed positions, a power of two. */
     static int strideBytes(long contentBytes, int slotsMax) {
-        return Words.powerOfTwo(contentBytes / (slotsMax - 2) + 1, STRIDE_BYTES_MIN, 1 << 30);
+        return Words.clampedPowerOfTwo(contentBytes / (slotsMax - 2) + 1, STRIDE_BYTES_MIN, 1 << 30);
     }
 
     /**
@@ -45,7 +45,7 @@ final class HashIndex {
      */
     long find(byte[] bytes, int at) {
         long hash = hash(bytes, at);
-        int number = slots[slot(hash)] ^ check(hash);
+        int number = slots[slot(hash)] ^ checkBits(hash);
         return number >>> SLOT_BITS_MAX == 0 ? (number - 1L) * strideBytes : -1;
     }
 
@@ -53,7 +53,7 @@ final class HashIndex {
         int number = firstNumber;
         for (int at = 0; at + KEY_BYTES <= count; at += strideBytes) {
             long hash = hash(bytes, at);
-            slots[slot(hash)] = check(hash) | number++;
+            slots[slot(hash)] = checkBits(hash) | number++;
         }
     }
 
@@ -61,16 +61,16 @@ final class HashIndex {
         return (int) (hash >>> 32) & (slots.length - 1);
     }
 
-    private static int check(long hash) {
+    private static int checkBits(long hash) {
         return (int) (hash >>> 32) & -SLOTS_MAX;
     }
 
     private static long hash(byte[] bytes, int at) {
         long hash = 0;
         for (int i = 0; i < KEY_BYTES; i += 8) {
-            hash = (hash + Words.get(bytes, at + i)) * Words.SPREAD;
+            hash = (hash + Words.get(bytes, at + i)) * Words.HASH_MULTIPLIER;
             hash ^= hash >>> 32;
         }
-        return hash * Words.SPREAD;
+        return hash * Words.HASH_MULTIPLIER;
     }
 }

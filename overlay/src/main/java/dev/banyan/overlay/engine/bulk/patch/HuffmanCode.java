@@ -19,7 +19,7 @@ final class HuffmanCode {
     /** For each symbol, {@code code << 8 | length}, with the code's first bit lowest. */
     final int[] encoding = new int[SYMBOLS_MAX];
 
-    private final int[] decoding;
+    private final int[] decodingTable;
     private final int[] counts = new int[LENGTH_MAX + 1];
     private final int[] firstCodes = new int[LENGTH_MAX + 1];
     private final int[] firstRanks = new int[LENGTH_MAX + 1];
@@ -29,14 +29,14 @@ final class HuffmanCode {
 
     HuffmanCode(int tableBits) {
         this.tableBits = tableBits;
-        decoding = new int[1 << tableBits];
+        decodingTable = new int[1 << tableBits];
     }
 
     static int symbol(int entry) {
         return (entry >>> 8) & 511;
     }
 
-    void assign(byte[] lengths, int from, int count) throws DeflateException {
+    void setCodeLengths(byte[] lengths, int from, int count) throws DeflateException {
         decodingBuilt = false;
         Arrays.fill(counts, 0);
         Arrays.fill(encoding, ABSENT);
@@ -74,28 +74,28 @@ final class HuffmanCode {
      * escape. The entries of that byte and of all other symbols have their sign bit set. An entry is zero for a code
      * that is unassigned or longer than {@code tableBits}.
      */
-    int[] decoding() {
+    int[] decodingTable() {
         if (!decodingBuilt) {
-            decoding[0] = 0;
+            decodingTable[0] = 0;
             for (int length = 1; length <= tableBits; length++) {
                 growDecoding(length);
             }
             decodingBuilt = true;
         }
-        return decoding;
+        return decodingTable;
     }
 
     private void growDecoding(int length) {
         int half = 1 << (length - 1);
-        System.arraycopy(decoding, 0, decoding, half, half);
+        System.arraycopy(decodingTable, 0, decodingTable, half, half);
         for (int index = 0; index < counts[length]; index++) {
             int symbol = symbolsByRank[firstRanks[length] + index];
             int sign = symbol > 255 || symbol == PatchFormat.ESCAPE ? Integer.MIN_VALUE : 0;
-            decoding[encoding[symbol] >>> 8] = sign | (symbol << 8) | length;
+            decodingTable[encoding[symbol] >>> 8] = sign | (symbol << 8) | length;
         }
     }
 
-    /** Decodes a code that is too long for the table of {@link #decoding()}, and returns {@code symbol << 8 | length}. */
+    /** Decodes a code that is too long for the table of {@link #decodingTable()}, and returns {@code symbol << 8 | length}. */
     int decodeLong(long bits) throws DeflateException {
         int reversed = Integer.reverse((int) bits);
         for (int length = tableBits + 1; length <= LENGTH_MAX; length++) {

@@ -8,20 +8,20 @@ import java.util.Arrays;
  */
 final class MatchCodes {
     static final int[] LENGTH_BASE = new int[288];
-    static final int[] LENGTH_BITS = new int[288];
+    static final int[] LENGTH_EXTRA_BITS = new int[288];
 
     /** The symbol for each length. Length 258 has two encodings, but {@link Tokeniser} accepts only symbol 285. */
     static final int[] LENGTH_SYMBOL = new int[256];
 
     static final int[] DISTANCE_BASE = new int[30];
-    static final int[] DISTANCE_BITS = new int[30];
+    static final int[] DISTANCE_EXTRA_BITS = new int[30];
 
     static {
         int length = 0;
         for (int symbol = 257; symbol < 285; symbol++) {
             LENGTH_BASE[symbol] = length;
-            LENGTH_BITS[symbol] = Math.max(0, (symbol - 261) / 4);
-            length += 1 << LENGTH_BITS[symbol];
+            LENGTH_EXTRA_BITS[symbol] = Math.max(0, (symbol - 261) / 4);
+            length += 1 << LENGTH_EXTRA_BITS[symbol];
             Arrays.fill(LENGTH_SYMBOL, LENGTH_BASE[symbol], length, symbol);
         }
         LENGTH_BASE[285] = 255;
@@ -29,8 +29,8 @@ final class MatchCodes {
         int distance = 0;
         for (int symbol = 0; symbol < 30; symbol++) {
             DISTANCE_BASE[symbol] = distance;
-            DISTANCE_BITS[symbol] = Math.max(0, symbol / 2 - 1);
-            distance += 1 << DISTANCE_BITS[symbol];
+            DISTANCE_EXTRA_BITS[symbol] = Math.max(0, symbol / 2 - 1);
+            distance += 1 << DISTANCE_EXTRA_BITS[symbol];
         }
     }
 

@@ -14,7 +14,7 @@ final class PageCache implements PatchInput {
     private static final int PAGE_BYTES = 1 << PAGE_BITS;
     private static final int SCATTERED_RUN_BYTES = 1 << 15;
     private static final int RUN_BYTES_MAX = 1 << 18;
-    private static final int FREE_SCATTERED_READS = 1024;
+    private static final int SCATTERED_READS_BEFORE_SPILL = 1024;
 
     private final byte[] data;
 
@@ -41,7 +41,7 @@ final class PageCache implements PatchInput {
     PageCache(PatchInput input, long capacityBytes, @Nullable ScratchFile spill) {
         this.input = input;
         this.spill = spill;
-        data = new byte[Words.powerOfTwo(capacityBytes, SCATTERED_RUN_BYTES, 1 << 30)];
+        data = new byte[Words.clampedPowerOfTwo(capacityBytes, SCATTERED_RUN_BYTES, 1 << 30)];
         tags = new long[data.length >>> PAGE_BITS];
     }
 
@@ -93,7 +93,7 @@ final class PageCache implements PatchInput {
             tags[(int) page & (tags.length - 1)] = 0;
         }
         runEnd = from & -PAGE_BYTES;
-        runBytes = Words.powerOfTwo(to - from, PAGE_BYTES, RUN_BYTES_MAX);
+        runBytes = Words.clampedPowerOfTwo(to - from, PAGE_BYTES, RUN_BYTES_MAX);
     }
 
     private static int restOfPage(int offset) {
@@ -115,8 +115,9 @@ final class PageCache implements PatchInput {
             runBytes = Math.min(RUN_BYTES_MAX, 2 * runBytes);
         } else {
             runBytes = unit;
-            if (spill != null && ++scatteredReadCount > FREE_SCATTERED_READS + sizeBytes() / SCATTERED_RUN_BYTES) {
-                moveTo(spill);
+            if (spill != null
+                    && ++scatteredReadCount > SCATTERED_READS_BEFORE_SPILL + sizeBytes() / SCATTERED_RUN_BYTES) {
+                spillTo(spill);
             }
         }
         int offset = (int) start & (data.length - 1);
@@ -129,7 +130,7 @@ final class PageCache implements PatchInput {
         usedBytes = 0;
     }
 
-    private void moveTo(ScratchFile file) throws IOException {
+    private void spillTo(ScratchFile file) throws IOException {
         byte[] run = new byte[RUN_BYTES_MAX];
         for (long at = 0; at < sizeBytes(); at += run.length) {
             int count = (int) Math.min(run.length, sizeBytes() - at);

@@ -58,7 +58,7 @@ public final class PatchDecoder {
      * @throws IOException if an input, output or temporary file throws it; the exception is passed on unchanged
      */
     public static void decode(
-            PatchInput base, InputStream patch, long targetBytes, OutputStream target, Scratch scratch)
+            PatchInput base, InputStream patch, long targetBytes, OutputStream target, ScratchSpace scratch)
             throws IOException {
         try (ColumnReader columns = new ColumnReader(patch);
                 ScratchFile spill = new ScratchFile(scratch);
@@ -73,15 +73,15 @@ public final class PatchDecoder {
     private void restore(long blockCountMax) throws IOException {
         long blockCount = 0;
         while (true) {
-            int kind = (int) patch.number(PatchFormat.PIECES, PatchFormat.END, PatchFormat.PADDING);
+            int kind = (int) patch.readNumber(PatchFormat.PIECES, PatchFormat.END, PatchFormat.PADDING);
             if (kind == PatchFormat.BLOCK || kind == PatchFormat.BASE_BITS) {
-                ColumnReader.within(++blockCount, 0, blockCountMax);
+                ColumnReader.requireInRange(++blockCount, 0, blockCountMax);
             }
             switch (kind) {
                 case PatchFormat.RAW -> restoreRaw();
                 case PatchFormat.BLOCK -> restoreBlock();
                 case PatchFormat.BASE_BITS -> copyBaseBits();
-                case PatchFormat.PADDING -> target.pad(patch.number(PatchFormat.PIECES));
+                case PatchFormat.PADDING -> target.pad(patch.readNumber(PatchFormat.PIECES));
                 default -> {
                     patch.checkEnd();
                     target.finish();
@@ -92,7 +92,7 @@ public final class PatchDecoder {
     }
 
     private void restoreRaw() throws IOException {
-        for (long left = patch.number(PatchFormat.PIECES, 1, Long.MAX_VALUE); left > 0; ) {
+        for (long left = patch.readNumber(PatchFormat.PIECES, 1, Long.MAX_VALUE); left > 0; ) {
             int count = (int) Math.min(left, PatchFormat.WINDOW_BYTES);
             fillWindow(raw, 0, count);
             target.bytes(window, 0, count);
@@ -101,12 +101,12 @@ public final class PatchDecoder {
     }
 
     private void restoreBlock() throws IOException {
-        int headerBits = (int) patch.number(PatchFormat.PIECES, 3, 8L * PatchFormat.BLOCK_HEADER_BYTES_MAX);
+        int headerBits = (int) patch.readNumber(PatchFormat.PIECES, 3, 8L * PatchFormat.BLOCK_HEADER_BYTES_MAX);
         byte[] header = new byte[(headerBits + 7) / 8];
         patch.bytes(PatchFormat.BLOCK_HEADERS, header, 0, header.length);
         target.startBlock(header, headerBits);
         int carried = 0;
-        for (long left = patch.number(PatchFormat.PIECES); left > 0; ) {
+        for (long left = patch.readNumber(PatchFormat.PIECES); left > 0; ) {
             int count = (int) Math.min(left, PatchFormat.WINDOW_BYTES);
             int end = carried + count;
             fillWindow(tokens, carried, end);
@@ -124,12 +124,12 @@ public final class PatchDecoder {
     private void copyBaseBits() throws IOException {
         long start = readPosition(PatchFormat.PIECES, baseBits.position(), 8 * baseBytes);
         baseBits.seek(start);
-        target.copyBits(baseBits, patch.number(PatchFormat.PIECES, 1, 8 * baseBytes - start));
+        target.copyBits(baseBits, patch.readNumber(PatchFormat.PIECES, 1, 8 * baseBytes - start));
     }
 
     private void fillWindow(Source source, int from, int end) throws IOException {
         for (int at = from; at < end; ) {
-            int inserted = (int) patch.number(PatchFormat.INSERTS, 0, end - at);
+            int inserted = (int) patch.readNumber(PatchFormat.INSERTS, 0, end - at);
             patch.bytes(PatchFormat.LITERALS, window, at, inserted);
             source.position += inserted;
             at += inserted;
@@ -140,14 +140,14 @@ public final class PatchDecoder {
     }
 
     private int copy(Source source, int at, int room) throws IOException {
-        long stated = patch.number(PatchFormat.COPIES);
-        int length = (int) ColumnReader.within(stated == 0 ? room : stated, PatchFormat.COPY_BYTES_MIN, room);
-        long move = patch.number(PatchFormat.MOVES);
+        long stated = patch.readNumber(PatchFormat.COPIES);
+        int length = (int) ColumnReader.requireInRange(stated == 0 ? room : stated, PatchFormat.COPY_BYTES_MIN, room);
+        long move = patch.readNumber(PatchFormat.MOVES);
         if ((move & 1) != 0) {
             tokeniseSpans();
         }
         long position = source.position + PatchFormat.unzigzag(move >>> 1);
-        ColumnReader.within(position, 0, source.content.sizeBytes() - length);
+        ColumnReader.requireInRange(position, 0, source.content.sizeBytes() - length);
         source.content.read(position, window, at, length);
         source.position = position + length;
         return length;
@@ -155,7 +155,8 @@ public final class PatchDecoder {
 
     private void tokeniseSpans() throws IOException {
         while (true) {
-            long count = patch.number(PatchFormat.SPANS, 0, PatchFormat.blockCountMax(baseBytes) - tokenisedBlockCount);
+            long count =
+                    patch.readNumber(PatchFormat.SPANS, 0, PatchFormat.blockCountMax(baseBytes) - tokenisedBlockCount);
             if (count == 0) {
                 return;
             }
@@ -165,7 +166,7 @@ public final class PatchDecoder {
                     readPosition(PatchFormat.SPANS, tokeniser.tokenPosition(), PatchFormat.tokenBytesMax(baseBytes));
             tokeniser.seek(startBit, start);
             for (long i = 0; i < count; i++) {
-                tokenisedBits += tokeniser.next().bitCount();
+                tokenisedBits += tokeniser.nextBlock().bitCount();
             }
             if (tokenisedBits > 8 * baseBytes) {
                 throw new PatchException("the patch tokenises more than the whole base");
@@ -176,6 +177,6 @@ public final class PatchDecoder {
     }
 
     private long readPosition(int column, long previous, long max) throws IOException {
-        return ColumnReader.within(previous + PatchFormat.unzigzag(patch.number(column)), 0, max);
+        return ColumnReader.requireInRange(previous + PatchFormat.unzigzag(patch.readNumber(column)), 0, max);
     }
 }

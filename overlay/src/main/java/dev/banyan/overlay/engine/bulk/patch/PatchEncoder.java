@@ -16,12 +16,12 @@ public final class PatchEncoder {
     private static final double RELATED_SHARE_MIN = 0.1;
 
     /**
-     * When {@link BaseSpans#scan} tokenises the base, it omits a gzip member that the target contains unchanged if a
+     * When {@link BaseSpans#tokeniseMembers} tokenises the base, it omits a gzip member that the target contains unchanged if a
      * sample of that member has few tokens in common with the target's changed members. If less than this fraction of
      * the target's tokens is then found in the base, the omitted members are tokenised too. They stay omitted if the
-     * target's tokenised blocks have fewer than {@link BaseSpans#PROBE_BYTES} compressed bytes in total.
+     * target's tokenised blocks have fewer than {@link BaseSpans#SAMPLE_BYTES} compressed bytes in total.
      */
-    private static final double SUFFICIENT_SHARE = 0.5;
+    private static final double SUFFICIENT_TOKEN_SHARE = 0.5;
 
     private final byte[] window = new byte[PatchFormat.WINDOW_BYTES];
     private final PageCache base;
@@ -60,7 +60,8 @@ public final class PatchEncoder {
      *     than {@code bytesMax} of the target is new; the caller must then discard what has been written
      * @throws IOException if an input, output or temporary file throws it; the exception is passed on unchanged
      */
-    public static boolean encode(PatchInput base, PatchInput target, OutputStream patch, long bytesMax, Scratch scratch)
+    public static boolean encode(
+            PatchInput base, PatchInput target, OutputStream patch, long bytesMax, ScratchSpace scratch)
             throws IOException {
         try (ScratchFile baseSpill = new ScratchFile(scratch);
                 ScratchFile targetSpill = new ScratchFile(scratch);
@@ -92,17 +93,17 @@ public final class PatchEncoder {
         if (unchanged.scanBase(new GzipScanner(base, baseTokens))) {
             blocks.scan(target, unchanged);
         }
-        if (blocks.count() == 0) {
+        if (blocks.blockCount() == 0) {
             return 0;
         }
         while (true) {
-            boolean omitted = spans.scan(unchanged, finderIn(blocks.tokens, OTHER_INDEX_SLOTS));
+            boolean omitted = spans.tokeniseMembers(unchanged, finderIn(blocks.tokens, OTHER_INDEX_SLOTS));
             tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
-            double share = tokenFinder.sampleShare(blocks.tokens, 0, blocks.tokens.sizeBytes());
-            if (!omitted || share >= SUFFICIENT_SHARE || blocks.compressedBytes() < BaseSpans.PROBE_BYTES) {
+            double share = tokenFinder.estimateCopyableShare(blocks.tokens, 0, blocks.tokens.sizeBytes());
+            if (!omitted || share >= SUFFICIENT_TOKEN_SHARE || blocks.compressedBytes() < BaseSpans.SAMPLE_BYTES) {
                 return share;
             }
-            unchanged.clearRetained();
+            unchanged.clearUnchanged();
         }
     }
 
@@ -111,20 +112,21 @@ public final class PatchEncoder {
         long size = target.sizeBytes();
         double neededBytes = Math.min(RELATED_SHARE_MIN * size, (double) size - bytesMax);
         double foundBytes = tokenShare * blocks.compressedBytes();
-        return foundBytes >= neededBytes || foundBytes + rawFinder.sampleShare(target, 0, size) * size >= neededBytes;
+        return foundBytes >= neededBytes
+                || foundBytes + rawFinder.estimateCopyableShare(target, 0, size) * size >= neededBytes;
     }
 
     private boolean writePieces() throws IOException {
         patch.header(base.sizeBytes(), target.sizeBytes());
         long bit = 0;
-        for (long i = 0; i < blocks.count() && !patch.isOverLimit(); i++) {
+        for (long i = 0; i < blocks.blockCount() && !patch.isOverLimit(); i++) {
             Tokeniser.Block block = blocks.get(i);
             writeGap(bit, block.startBit());
             writeBlock(block);
             bit = block.endBit();
         }
         writeGap(bit, 8 * target.sizeBytes());
-        patch.number(PatchFormat.PIECES, PatchFormat.END);
+        patch.writeNumber(PatchFormat.PIECES, PatchFormat.END);
         patch.endFrame();
         return !patch.isOverLimit();
     }
@@ -135,22 +137,22 @@ public final class PatchEncoder {
      */
     private void writeGap(long fromBit, long toBit) throws IOException {
         if (fromBit < toBit && (fromBit & 7) != 0) {
-            patch.number(PatchFormat.PIECES, PatchFormat.PADDING);
-            patch.number(PatchFormat.PIECES, (target.get(fromBit >>> 3) & 255L) >>> (fromBit & 7));
+            patch.writeNumber(PatchFormat.PIECES, PatchFormat.PADDING);
+            patch.writeNumber(PatchFormat.PIECES, (target.get(fromBit >>> 3) & 255L) >>> (fromBit & 7));
         }
         long from = (fromBit + 7) >>> 3;
         if (from < toBit >>> 3) {
-            patch.number(PatchFormat.PIECES, PatchFormat.RAW);
+            patch.writeNumber(PatchFormat.PIECES, PatchFormat.RAW);
             writeContent(false, from, toBit >>> 3);
         }
     }
 
     private void writeBlock(Tokeniser.Block block) throws IOException {
-        long baseBit = unchangedBlocks.find(block);
+        long baseBit = unchangedBlocks.findInBase(block);
         if (baseBit >= 0) {
-            patch.number(PatchFormat.PIECES, PatchFormat.BASE_BITS);
-            patch.number(PatchFormat.PIECES, PatchFormat.zigzag(baseBit - copiedEndBit));
-            patch.number(PatchFormat.PIECES, block.bitCount());
+            patch.writeNumber(PatchFormat.PIECES, PatchFormat.BASE_BITS);
+            patch.writeNumber(PatchFormat.PIECES, PatchFormat.zigzag(baseBit - copiedEndBit));
+            patch.writeNumber(PatchFormat.PIECES, block.bitCount());
             copiedEndBit = baseBit + block.bitCount();
             return;
         }
@@ -159,8 +161,8 @@ public final class PatchEncoder {
         for (int left = block.headerBits(); left > 0; left -= 8) {
             window[count++] = (byte) targetBits.take(Math.min(left, 8));
         }
-        patch.number(PatchFormat.PIECES, PatchFormat.BLOCK);
-        patch.number(PatchFormat.PIECES, block.headerBits());
+        patch.writeNumber(PatchFormat.PIECES, PatchFormat.BLOCK);
+        patch.writeNumber(PatchFormat.PIECES, block.headerBits());
         patch.bytes(PatchFormat.BLOCK_HEADERS, window, 0, count);
         writeContent(true, block.tokenStart(), block.tokenEnd());
     }
@@ -168,15 +170,15 @@ public final class PatchEncoder {
     private void writeContent(boolean tokens, long from, long to) throws IOException {
         PatchInput content = tokens ? blocks.tokens : target;
         CopyFinder finder = tokens ? tokenFinder : rawFinder;
-        patch.number(PatchFormat.PIECES, to - from);
+        patch.writeNumber(PatchFormat.PIECES, to - from);
         for (long start = from; start < to && !patch.isOverLimit(); start += window.length) {
             int end = (int) Math.min(window.length, to - start);
             content.read(start, window, 0, end);
             int done = finder.find(window, end, (insertFrom, at, length, position, move) -> {
                 boolean declares = tokens && !spans.isDeclared(position, length);
                 writeInsertion(insertFrom, at);
-                patch.number(PatchFormat.COPIES, at + length == end ? 0 : length);
-                patch.number(PatchFormat.MOVES, (PatchFormat.zigzag(move) << 1) | (declares ? 1 : 0));
+                patch.writeNumber(PatchFormat.COPIES, at + length == end ? 0 : length);
+                patch.writeNumber(PatchFormat.MOVES, (PatchFormat.zigzag(move) << 1) | (declares ? 1 : 0));
                 if (declares) {
                     spans.declare(position, length, patch);
                 }
@@ -188,7 +190,7 @@ public final class PatchEncoder {
     }
 
     private void writeInsertion(int from, int to) throws IOException {
-        patch.number(PatchFormat.INSERTS, to - from);
+        patch.writeNumber(PatchFormat.INSERTS, to - from);
         patch.bytes(PatchFormat.LITERALS, window, from, to - from);
     }
 }

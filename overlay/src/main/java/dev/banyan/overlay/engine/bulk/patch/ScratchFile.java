@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A temporary file that is opened by the first write. */
 final class ScratchFile implements PatchInput, Closeable {
-    private final Scratch scratch;
+    private final ScratchSpace scratch;
     private @Nullable FileChannel channel;
     private long sizeBytes;
 
-    ScratchFile(Scratch scratch) {
+    ScratchFile(ScratchSpace scratch) {
         this.scratch = scratch;
     }
 

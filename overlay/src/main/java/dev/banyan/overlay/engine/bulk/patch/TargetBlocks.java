@@ -25,13 +25,13 @@ final class TargetBlocks implements Closeable {
     private static final int UNEXPLAINED_BYTES_MAX = 1 << 16;
 
     final ScratchFile tokens;
-    private final ScratchFile records;
+    private final ScratchFile blockRecords;
     private final byte[] record = new byte[RECORD_BYTES];
     private long compressedBytes;
 
-    TargetBlocks(Scratch scratch) {
+    TargetBlocks(ScratchSpace scratch) {
         tokens = new ScratchFile(scratch);
-        records = new ScratchFile(scratch);
+        blockRecords = new ScratchFile(scratch);
     }
 
     /**
@@ -41,17 +41,17 @@ final class TargetBlocks implements Closeable {
      * bytes, a second pass decodes every member.
      */
     void scan(PageCache target, UnchangedMembers unchanged) throws IOException {
-        if (!scanOnce(target, unchanged, true)) {
+        if (!tryScan(target, unchanged, true)) {
             tokens.truncate(0);
-            records.truncate(0);
+            blockRecords.truncate(0);
             compressedBytes = 0;
-            unchanged.clearRetained();
-            scanOnce(target, unchanged, false);
+            unchanged.clearUnchanged();
+            tryScan(target, unchanged, false);
         }
     }
 
-    long count() {
-        return records.sizeBytes() / RECORD_BYTES;
+    long blockCount() {
+        return blockRecords.sizeBytes() / RECORD_BYTES;
     }
 
     long compressedBytes() {
@@ -59,21 +59,21 @@ final class TargetBlocks implements Closeable {
     }
 
     Tokeniser.Block get(long index) throws IOException {
-        records.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
+        blockRecords.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
         ByteBuffer fields = ByteBuffer.wrap(record);
         return new Tokeniser.Block(
                 fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
     }
 
     /** Makes one pass over the target. Returns false if it exceeds the limit of {@link #UNEXPLAINED_BYTES_MAX}. */
-    private boolean scanOnce(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
+    private boolean tryScan(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
         GzipScanner scanner = new GzipScanner(target, tokens);
         UnchangedMembers.Run run = new UnchangedMembers.Run(0, 0, 0);
         long unexplainedBytesLeft = Math.min(UNEXPLAINED_BYTES_MAX, target.sizeBytes() / 64);
         long explainedEnd = 0;
         boolean skipped = false;
         for (long from = 0; ; ) {
-            long at = scanner.find(from);
+            long at = scanner.findMember(from);
             if (skipped) {
                 unexplainedBytesLeft -= Math.max(0, (at < 0 ? target.sizeBytes() : at) - explainedEnd);
             }
@@ -90,7 +90,7 @@ final class TargetBlocks implements Closeable {
                 from = addMember(scanner, at, run.targetEnd());
             }
             if (from <= run.targetEnd()) {
-                unchanged.retain(run, from);
+                unchanged.markUnchanged(run, from);
             }
             explainedEnd = Math.max(explainedEnd, Math.max(from, run.targetEnd()));
         }
@@ -101,8 +101,8 @@ final class TargetBlocks implements Closeable {
      * GzipScanner#MEMBER_BYTES_MIN}. Returns the position at which the search for members continues.
      */
     private long addMember(GzipScanner scanner, long at, long unchangedEnd) throws IOException {
-        long recordsStart = records.sizeBytes();
-        scanner.open(at);
+        long recordsStart = blockRecords.sizeBytes();
+        scanner.openMember(at);
         for (Tokeniser.Block block = scanner.nextBlock(); block != null; block = scanner.nextBlock()) {
             ByteBuffer.wrap(record)
                     .putLong(block.startBit())
@@ -110,14 +110,14 @@ final class TargetBlocks implements Closeable {
                     .putInt(block.headerBits())
                     .putLong(block.tokenStart())
                     .putLong(block.tokenEnd());
-            records.write(records.sizeBytes(), record, RECORD_BYTES);
+            blockRecords.write(blockRecords.sizeBytes(), record, RECORD_BYTES);
         }
         boolean tiny = scanner.end() - at < GzipScanner.MEMBER_BYTES_MIN;
         if (tiny || scanner.end() <= unchangedEnd) {
-            scanner.discard();
-            records.truncate(recordsStart);
+            scanner.discardTokens();
+            blockRecords.truncate(recordsStart);
         } else {
-            scanner.keep();
+            scanner.keepTokens();
             compressedBytes += scanner.end() - at;
         }
         return tiny ? at + 1 : scanner.end();
@@ -128,7 +128,7 @@ final class TargetBlocks implements Closeable {
         try {
             tokens.close();
         } finally {
-            records.close();
+            blockRecords.close();
         }
     }
 }

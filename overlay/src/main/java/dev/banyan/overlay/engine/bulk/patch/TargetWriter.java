@@ -29,8 +29,8 @@ final class TargetWriter {
 
     private final OutputStream out;
     private long remainingBytes;
-    private int filled;
-    private long pending;
+    private int bufferedBytes;
+    private long pendingWord;
     private int pendingBits;
 
     TargetWriter(OutputStream out, long targetBytes) {
@@ -41,10 +41,10 @@ final class TargetWriter {
     void bytes(byte[] bytes, int from, int length) throws IOException {
         checkAligned();
         for (int done = 0; done < length; ) {
-            makeRoom();
-            int count = Math.min(length - done, BUFFER_BYTES - filled);
-            System.arraycopy(bytes, from + done, buffer, filled, count);
-            filled += count;
+            flushIfFull();
+            int count = Math.min(length - done, BUFFER_BYTES - bufferedBytes);
+            System.arraycopy(bytes, from + done, buffer, bufferedBytes, count);
+            bufferedBytes += count;
             done += count;
         }
     }
@@ -52,7 +52,7 @@ final class TargetWriter {
     void copyBits(BitReader in, long count) throws IOException {
         for (long left = count; left > 0; left -= BitReader.WORD_BITS) {
             int step = (int) Math.min(left, BitReader.WORD_BITS);
-            bits(in.takeLong(step), step);
+            writeBits(in.takeLong(step), step);
         }
     }
 
@@ -61,7 +61,7 @@ final class TargetWriter {
         if (pendingBits == 0 || value >>> (8 - pendingBits) != 0) {
             throw new PatchException("the patch has invalid padding");
         }
-        bits(value, 8 - pendingBits);
+        writeBits(value, 8 - pendingBits);
     }
 
     void startBlock(byte[] headerBytes, int headerBits) throws IOException {
@@ -83,7 +83,7 @@ final class TargetWriter {
     int tokens(byte[] tokens, int end) throws IOException {
         int at = 0;
         while (at < end) {
-            makeRoom();
+            flushIfFull();
             int limit = Math.min(end, at + STEP_BYTES);
             at = header.isStored() ? unescape(tokens, at, limit) : encode(tokens, at, limit);
         }
@@ -96,7 +96,7 @@ final class TargetWriter {
             if (entry == HuffmanCode.ABSENT) {
                 throw new DeflateException("no code for the end of the block");
             }
-            bits(entry >>> 8, entry & 255);
+            writeBits(entry >>> 8, entry & 255);
         }
     }
 
@@ -114,42 +114,42 @@ final class TargetWriter {
         }
     }
 
-    private void bits(long value, int count) throws IOException {
-        makeRoom();
-        pending |= value << pendingBits;
+    private void writeBits(long value, int count) throws IOException {
+        flushIfFull();
+        pendingWord |= value << pendingBits;
         pendingBits += count;
-        Words.put(buffer, filled, pending);
-        filled += pendingBits >>> 3;
-        pending >>>= pendingBits & ~7;
+        Words.put(buffer, bufferedBytes, pendingWord);
+        bufferedBytes += pendingBits >>> 3;
+        pendingWord >>>= pendingBits & ~7;
         pendingBits &= 7;
     }
 
-    private void makeRoom() throws IOException {
-        if (filled >= BUFFER_BYTES) {
+    private void flushIfFull() throws IOException {
+        if (bufferedBytes >= BUFFER_BYTES) {
             flush();
         }
     }
 
     private void flush() throws IOException {
-        if (filled > remainingBytes) {
+        if (bufferedBytes > remainingBytes) {
             throw new PatchException("the patch produces more bytes than the target has");
         }
-        out.write(buffer, 0, filled);
-        remainingBytes -= filled;
-        filled = 0;
+        out.write(buffer, 0, bufferedBytes);
+        remainingBytes -= bufferedBytes;
+        bufferedBytes = 0;
     }
 
     private int unescape(byte[] tokens, int from, int end) throws DeflateException {
         int escape = Words.indexOf(tokens, from, end, PatchFormat.ESCAPE);
-        System.arraycopy(tokens, from, buffer, filled, escape - from);
-        filled += escape - from;
+        System.arraycopy(tokens, from, buffer, bufferedBytes, escape - from);
+        bufferedBytes += escape - from;
         if (escape == end) {
             return end;
         }
         if (tokens[escape + 1] != (byte) PatchFormat.ESCAPED_LITERAL) {
             throw new DeflateException("a match in a stored block");
         }
-        buffer[filled++] = (byte) PatchFormat.ESCAPE;
+        buffer[bufferedBytes++] = (byte) PatchFormat.ESCAPE;
         return escape + 2;
     }
 
@@ -157,9 +157,9 @@ final class TargetWriter {
     private int encode(byte[] tokens, int from, int end) throws DeflateException {
         int[] literals = plainLiterals;
         byte[] output = buffer;
-        long word = pending;
+        long word = pendingWord;
         int count = pendingBits;
-        int to = filled;
+        int to = bufferedBytes;
         int at = from;
         while (at < end) {
             int entry = literals[tokens[at] & 255];
@@ -193,9 +193,9 @@ final class TargetWriter {
             word >>>= count & ~7;
             count &= 7;
         }
-        pending = word;
+        pendingWord = word;
         pendingBits = count;
-        filled = to;
+        bufferedBytes = to;
         return at;
     }
 
@@ -207,7 +207,7 @@ final class TargetWriter {
         int entry = header.symbols.encoding[symbol];
         int count = entry & 255;
         long code = (entry >>> 8) | ((long) (length - MatchCodes.LENGTH_BASE[symbol]) << count);
-        count += MatchCodes.LENGTH_BITS[symbol];
+        count += MatchCodes.LENGTH_EXTRA_BITS[symbol];
         int extraBits = 30 - Integer.numberOfLeadingZeros(distance | 2);
         entry = header.distances.encoding[2 * extraBits + (distance >>> extraBits)];
         code |= (long) (entry >>> 8) << count;

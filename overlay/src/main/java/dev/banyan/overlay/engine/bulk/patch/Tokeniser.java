@@ -36,7 +36,7 @@ final class Tokeniser {
     private final ScratchFile tokens;
     private final long tokenBytesMax;
     private long bufferStart;
-    private int filled;
+    private int bufferedBytes;
 
     Tokeniser(PatchInput input, ScratchFile tokens) {
         this.tokens = tokens;
@@ -48,7 +48,7 @@ final class Tokeniser {
     void seek(long bitPosition, long tokenPosition) {
         in.seek(bitPosition);
         bufferStart = tokenPosition;
-        filled = 0;
+        bufferedBytes = 0;
     }
 
     long bitPosition() {
@@ -56,24 +56,24 @@ final class Tokeniser {
     }
 
     long tokenPosition() {
-        return bufferStart + filled;
+        return bufferStart + bufferedBytes;
     }
 
-    boolean wasLast() {
+    boolean wasLastBlock() {
         return header.isLast();
     }
 
-    Block next() throws IOException {
+    Block nextBlock() throws IOException {
         long startBit = in.position();
         long tokenStart = tokenPosition();
         header.read(in);
         int storedBytes = header.isStored() ? readStoredLength() : 0;
         int headerBits = (int) (in.position() - startBit);
         while (storedBytes > 0) {
-            storedBytes -= copyStored(storedBytes, nextStep());
+            storedBytes -= copyStored(storedBytes, prepareStep());
         }
         for (boolean ended = header.isStored(); !ended; ) {
-            ended = decode(header.symbols.decoding(), header.distances.decoding(), nextStep());
+            ended = decode(header.symbols.decodingTable(), header.distances.decodingTable(), prepareStep());
         }
         in.checkWithinInput();
         checkTokenLimit();
@@ -81,9 +81,9 @@ final class Tokeniser {
     }
 
     void flush() throws IOException {
-        tokens.write(bufferStart, buffer, (int) Math.max(0, Math.min(filled, tokenBytesMax - bufferStart)));
-        bufferStart += filled;
-        filled = 0;
+        tokens.write(bufferStart, buffer, (int) Math.max(0, Math.min(bufferedBytes, tokenBytesMax - bufferStart)));
+        bufferStart += bufferedBytes;
+        bufferedBytes = 0;
     }
 
     private void checkTokenLimit() throws DeflateException {
@@ -93,8 +93,8 @@ final class Tokeniser {
     }
 
     /** Makes room for one step's tokens, refills the input buffer, and returns the bit in that buffer at which the step ends. */
-    private int nextStep() throws IOException {
-        if (filled >= BUFFER_BYTES) {
+    private int prepareStep() throws IOException {
+        if (bufferedBytes >= BUFFER_BYTES) {
             checkTokenLimit();
             flush();
         }
@@ -117,11 +117,11 @@ final class Tokeniser {
         int end = at + count;
         while (at < end) {
             int escape = Words.indexOf(in.buffer, at, end, PatchFormat.ESCAPE);
-            System.arraycopy(in.buffer, at, buffer, filled, escape - at);
-            filled += escape - at;
+            System.arraycopy(in.buffer, at, buffer, bufferedBytes, escape - at);
+            bufferedBytes += escape - at;
             if (escape < end) {
-                buffer[filled++] = (byte) PatchFormat.ESCAPE;
-                buffer[filled++] = (byte) PatchFormat.ESCAPED_LITERAL;
+                buffer[bufferedBytes++] = (byte) PatchFormat.ESCAPE;
+                buffer[bufferedBytes++] = (byte) PatchFormat.ESCAPED_LITERAL;
             }
             at = escape + 1;
         }
@@ -137,7 +137,7 @@ final class Tokeniser {
         byte[] source = in.buffer;
         byte[] out = buffer;
         int bit = in.bit;
-        int at = filled;
+        int at = bufferedBytes;
         boolean ended = false;
         while (bit < limit) {
             long word = Words.get(source, bit >>> 3) >>> (bit & 7);
@@ -171,7 +171,7 @@ final class Tokeniser {
                 ended = true;
                 break;
             }
-            int lengthBits = MatchCodes.LENGTH_BITS[symbol];
+            int lengthBits = MatchCodes.LENGTH_EXTRA_BITS[symbol];
             int length = MatchCodes.LENGTH_BASE[symbol] + ((int) word & ((1 << lengthBits) - 1));
             if (MatchCodes.LENGTH_SYMBOL[length] != symbol) {
                 throw new DeflateException("reserved or non-canonical match length");
@@ -181,7 +181,7 @@ final class Tokeniser {
             if (entry == 0) {
                 entry = header.distances.decodeLong(word);
             }
-            int distanceBits = MatchCodes.DISTANCE_BITS[entry >>> 8];
+            int distanceBits = MatchCodes.DISTANCE_EXTRA_BITS[entry >>> 8];
             int distance = MatchCodes.DISTANCE_BASE[entry >>> 8] + ((int) (word >>> entry) & ((1 << distanceBits) - 1));
             bit += lengthBits + (entry & 15) + distanceBits;
             out[at] = (byte) PatchFormat.ESCAPE;
@@ -191,7 +191,7 @@ final class Tokeniser {
             at += 4;
         }
         in.bit = bit;
-        filled = at;
+        bufferedBytes = at;
         return ended;
     }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
  * blocks are copied from the base without being decompressed.
  */
 final class UnchangedBlocks {
-    private static final int SLOTS_MAX = 1 << 18;
+    private static final int HASH_SLOTS_MAX = 1 << 18;
     private static final int BLOCK_BITS_MIN = 1024;
 
     private final long[] startBits;
@@ -17,7 +17,7 @@ final class UnchangedBlocks {
     private final long baseBits;
 
     /** The bit position of the last matched block in the base, minus its position in the target. */
-    private long displacement;
+    private long baseOffsetBits;
 
     private boolean foundPrevious;
 
@@ -25,11 +25,11 @@ final class UnchangedBlocks {
         this.base = new BitReader(base, 1024);
         this.target = new BitReader(target, 1024);
         baseBits = 8 * base.sizeBytes();
-        startBits = new long[Words.powerOfTwo(base.sizeBytes() / 1024, 64, SLOTS_MAX)];
+        startBits = new long[Words.clampedPowerOfTwo(base.sizeBytes() / 1024, 64, HASH_SLOTS_MAX)];
         hashes = new int[startBits.length];
     }
 
-    void add(Tokeniser.Block block) throws IOException {
+    void addBaseBlock(Tokeniser.Block block) throws IOException {
         if (block.bitCount() >= BLOCK_BITS_MIN) {
             int hash = hash(base, block);
             hashes[hash & (hashes.length - 1)] = hash;
@@ -42,18 +42,18 @@ final class UnchangedBlocks {
      * search is not exhaustive: it tries the position that the previous block's match predicts, and then, for a block
      * of at least {@link #BLOCK_BITS_MIN} bits, one candidate from a hash table.
      */
-    long find(Tokeniser.Block block) throws IOException {
-        foundPrevious = foundPrevious && isAt(block.startBit() + displacement, block);
+    long findInBase(Tokeniser.Block block) throws IOException {
+        foundPrevious = foundPrevious && baseMatchesAt(block.startBit() + baseOffsetBits, block);
         if (!foundPrevious && block.bitCount() >= BLOCK_BITS_MIN) {
             int hash = hash(target, block);
             int slot = hash & (hashes.length - 1);
-            displacement = startBits[slot] - block.startBit();
-            foundPrevious = hashes[slot] == hash && isAt(startBits[slot], block);
+            baseOffsetBits = startBits[slot] - block.startBit();
+            foundPrevious = hashes[slot] == hash && baseMatchesAt(startBits[slot], block);
         }
-        return foundPrevious ? block.startBit() + displacement : -1;
+        return foundPrevious ? block.startBit() + baseOffsetBits : -1;
     }
 
-    private boolean isAt(long startBit, Tokeniser.Block block) throws IOException {
+    private boolean baseMatchesAt(long startBit, Tokeniser.Block block) throws IOException {
         if (startBit + block.bitCount() > baseBits) {
             return false;
         }
@@ -70,6 +70,6 @@ final class UnchangedBlocks {
 
     private static int hash(BitReader in, Tokeniser.Block block) throws IOException {
         in.seek(block.endBit() - BitReader.WORD_BITS);
-        return (int) (((in.takeLong(BitReader.WORD_BITS) + block.bitCount()) * Words.SPREAD) >>> 32);
+        return (int) (((in.takeLong(BitReader.WORD_BITS) + block.bitCount()) * Words.HASH_MULTIPLIER) >>> 32);
     }
 }

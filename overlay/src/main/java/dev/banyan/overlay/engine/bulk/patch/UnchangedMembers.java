@@ -14,12 +14,12 @@ final class UnchangedMembers {
     record Run(long baseStart, long targetStart, long targetEnd) {}
 
     private static final int MEMBERS_MAX = 1 << 14;
-    private static final int SAME_START_MAX = 16;
+    private static final int MEMBERS_PER_HASH_MAX = 16;
 
     private final Map<Integer, List<Long>> startsByHash = new HashMap<>();
 
     /** The ranges of the base that the target contains unchanged, as a map from start to end. */
-    private final TreeMap<Long, Long> retained = new TreeMap<>();
+    private final TreeMap<Long, Long> unchangedRanges = new TreeMap<>();
 
     private final byte[] buffer = new byte[1 << 12];
     private final PageCache base;
@@ -29,18 +29,18 @@ final class UnchangedMembers {
     UnchangedMembers(PageCache base, PageCache target) {
         this.base = base;
         this.target = target;
-        comparedBytesLeft = 2L * SAME_START_MAX * target.sizeBytes();
+        comparedBytesLeft = 2L * MEMBERS_PER_HASH_MAX * target.sizeBytes();
     }
 
     /**
      * Records where the base's members start, and returns whether the base has any members. At most {@link
-     * #MEMBERS_MAX} members are recorded, and at most {@link #SAME_START_MAX} whose first bytes have the same hash.
+     * #MEMBERS_MAX} members are recorded, and at most {@link #MEMBERS_PER_HASH_MAX} whose first bytes have the same hash.
      */
     boolean scanBase(GzipScanner scanner) throws IOException {
         int count = 0;
-        for (long at = scanner.find(0); at >= 0 && count < MEMBERS_MAX; at = scanner.find(at + 1)) {
+        for (long at = scanner.findMember(0); at >= 0 && count < MEMBERS_MAX; at = scanner.findMember(at + 1)) {
             List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), hash -> new ArrayList<>(1));
-            if (starts.size() < SAME_START_MAX) {
+            if (starts.size() < MEMBERS_PER_HASH_MAX) {
                 starts.add(at);
                 count++;
             }
@@ -65,17 +65,17 @@ final class UnchangedMembers {
     }
 
     /** Records that the target contains the run unchanged up to the target's position {@code targetEnd}. */
-    void retain(Run run, long targetEnd) {
-        retained.merge(run.baseStart(), run.baseStart() + targetEnd - run.targetStart(), Math::max);
+    void markUnchanged(Run run, long targetEnd) {
+        unchangedRanges.merge(run.baseStart(), run.baseStart() + targetEnd - run.targetStart(), Math::max);
     }
 
-    boolean isRetained(long basePosition) {
-        Map.Entry<Long, Long> range = retained.floorEntry(basePosition);
+    boolean isUnchanged(long basePosition) {
+        Map.Entry<Long, Long> range = unchangedRanges.floorEntry(basePosition);
         return range != null && basePosition < range.getValue();
     }
 
-    void clearRetained() {
-        retained.clear();
+    void clearUnchanged() {
+        unchangedRanges.clear();
     }
 
     private long commonLength(long baseStart, long targetStart) throws IOException {

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /** Accesses byte arrays eight bytes at a time, in little-endian order. */
 final class Words {
     /** An odd multiplier for hashing, which mixes a value's bits into the high bits of the product. */
-    static final long SPREAD = 0x9E3779B97F4A7C15L;
+    static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private static final long ONES = 0x0101010101010101L;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -46,7 +46,7 @@ final class Words {
      * Returns the smallest power of two that is at least {@code value}, clamped to {@code min} and {@code max}. Both
      * limits must be powers of two.
      */
-    static int powerOfTwo(long value, int min, int max) {
+    static int clampedPowerOfTwo(long value, int min, int max) {
         return value <= min ? min : (int) Math.min(max, Long.highestOneBit(value - 1) << 1);
     }
 }

@@ -43,13 +43,13 @@ final class Detours {
         final int[] parents;
 
         /** The indices of the children that detours have attached to this vertex. */
-        final Set<Integer> adopted = new TreeSet<>();
+        final Set<Integer> detourChildren = new TreeSet<>();
 
         /**
          * Whether the vertex is connected to the source, in the stripe being repaired. {@link #children} is for that
          * stripe too.
          */
-        boolean supplied;
+        boolean reachesSource;
 
         final List<Vertex> children = new ArrayList<>(0);
 
@@ -115,14 +115,14 @@ final class Detours {
         for (int before = 0; before < vertices.size(); ) {
             before = vertices.size();
             for (int stripe = 0; stripe < stripes; stripe++) {
-                repair(stripe);
+                repairStripe(stripe);
             }
         }
         Map<Integer, Set<Integer>> dials = new TreeMap<>();
         for (Vertex vertex : vertices) {
             for (int parent : vertex.parents) {
                 if (parent != StripePlan.NO_PARENT
-                        && reachability.isReversed(vertices.get(parent).node(), vertex.node())) {
+                        && reachability.mustParentDial(vertices.get(parent).node(), vertex.node())) {
                     dials.computeIfAbsent(parent, absent -> new TreeSet<>()).add(vertex.index);
                 }
             }
@@ -144,34 +144,34 @@ final class Detours {
         return vertex;
     }
 
-    private void repair(int stripe) {
+    private void repairStripe(int stripe) {
         for (Vertex vertex : vertices) {
-            vertex.supplied = false;
+            vertex.reachesSource = false;
             vertex.children.clear();
         }
         Map<Vertex, List<NodeId>> cutOff = new LinkedHashMap<>();
         for (Vertex vertex : vertices) {
             int parent = vertex.parents[stripe];
             if (parent != StripePlan.NO_PARENT
-                    && reachability.connects(vertices.get(parent).node(), vertex.node())) {
+                    && reachability.canConnect(vertices.get(parent).node(), vertex.node())) {
                 vertices.get(parent).children.add(vertex);
             } else if (!vertex.node().equals(source)) {
                 cutOff.put(vertex, reachability.path(vertex.node(), source));
             }
         }
-        supply(Objects.requireNonNull(byNode.get(source)));
+        markSubtreeConnected(Objects.requireNonNull(byNode.get(source)));
         // Connect the members nearest to the source first, because the paths of the others may lead through them.
         cutOff.entrySet().stream()
                 .sorted(Comparator.comparingInt(entry -> entry.getValue().size()))
                 .forEachOrdered(entry -> connect(entry.getKey(), stripe, entry.getValue(), false));
     }
 
-    private static void supply(Vertex top) {
+    private static void markSubtreeConnected(Vertex top) {
         ArrayDeque<Vertex> open = new ArrayDeque<>(List.of(top));
         while (!open.isEmpty()) {
             Vertex vertex = open.remove();
-            if (!vertex.supplied) {
-                vertex.supplied = true;
+            if (!vertex.reachesSource) {
+                vertex.reachesSource = true;
                 open.addAll(vertex.children);
             }
         }
@@ -183,20 +183,20 @@ final class Detours {
      * vertex is being connected on behalf of a descendant that was at either end of a failed dial.
      */
     private void connect(Vertex vertex, int stripe, List<NodeId> path, boolean afterFailure) {
-        if (vertex.supplied) {
+        if (vertex.reachesSource) {
             return;
         }
-        boolean followsTree = afterFailure || reachability.hasFailed(vertex.node());
-        Optional<NodeId> chosen = choose(vertex, stripe, path, followsTree);
+        boolean followsTree = afterFailure || reachability.isInFailedDial(vertex.node());
+        Optional<NodeId> chosen = chooseParent(vertex, stripe, path, followsTree);
         if (chosen.isEmpty()) {
             vertex.parents[stripe] = StripePlan.NO_PARENT;
         } else {
             Vertex parent = Optional.ofNullable(byNode.get(chosen.get())).orElseGet(() -> addRelay(chosen.get()));
             connect(parent, stripe, path.subList(path.indexOf(chosen.get()) + 1, path.size()), followsTree);
             vertex.parents[stripe] = parent.index;
-            parent.adopted.add(vertex.index);
+            parent.detourChildren.add(vertex.index);
         }
-        supply(vertex);
+        markSubtreeConnected(vertex);
     }
 
     private Vertex addRelay(NodeId node) {
@@ -210,7 +210,7 @@ final class Detours {
 
     /**
      * Chooses a vertex's parent. The candidates are the members of the path that can connect to the vertex. Unless
-     * {@code followsTree} is set, {@link #preferOutside} narrows them down. The first rule that applies decides:
+     * {@code followsTree} is set, {@link #preferOtherSites} narrows them down. The first rule that applies decides:
      *
      * <ol>
      *   <li>If the parent in the previous plan is a candidate, keep it.
@@ -220,11 +220,11 @@ final class Detours {
      *   <li>Choose the nearest candidate.
      * </ol>
      */
-    private Optional<NodeId> choose(Vertex vertex, int stripe, List<NodeId> path, boolean followsTree) {
+    private Optional<NodeId> chooseParent(Vertex vertex, int stripe, List<NodeId> path, boolean followsTree) {
         List<NodeId> connected = path.stream()
-                .filter(node -> reachability.connects(node, vertex.node()))
+                .filter(node -> reachability.canConnect(node, vertex.node()))
                 .toList();
-        List<NodeId> candidates = followsTree ? connected : preferOutside(vertex, stripe, connected);
+        List<NodeId> candidates = followsTree ? connected : preferOtherSites(vertex, stripe, connected);
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
@@ -234,9 +234,9 @@ final class Detours {
         }
         for (NodeId node : candidates) {
             Vertex candidate = byNode.get(node);
-            if (candidate != null && candidate.supplied) {
-                boolean hasRoom =
-                        candidate.adopted.size() < CHILDREN_PER_RELAY || candidate.adopted.contains(vertex.index);
+            if (candidate != null && candidate.reachesSource) {
+                boolean hasRoom = candidate.detourChildren.size() < CHILDREN_PER_RELAY
+                        || candidate.detourChildren.contains(vertex.index);
                 return Optional.of(hasRoom ? node : candidates.get(0));
             }
         }
@@ -248,7 +248,7 @@ final class Detours {
      * the source is in another site, and the planned parent is absent or also in another site. In that case, only the
      * candidates outside the vertex's site are returned, unless there are none. Otherwise, all candidates are returned.
      */
-    private List<NodeId> preferOutside(Vertex vertex, int stripe, List<NodeId> all) {
+    private List<NodeId> preferOtherSites(Vertex vertex, int stripe, List<NodeId> all) {
         int parent = vertex.parents[stripe];
         boolean isEntry = reachability.crossesSites(source, vertex.node())
                 && (parent == StripePlan.NO_PARENT

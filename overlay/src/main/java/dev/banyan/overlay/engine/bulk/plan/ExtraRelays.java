@@ -35,7 +35,7 @@ public final class ExtraRelays {
             SortedMap<NodeId, RosterMember> roster,
             @Nullable StripePlan current) {
         TreeMap<NodeId, Integer> parents = new TreeMap<>();
-        int outbound = 0;
+        int outboundOnly = 0;
         int relays = 0;
         for (RosterMember member : participants.values()) {
             if (member.id().equals(source)) {
@@ -43,12 +43,12 @@ public final class ExtraRelays {
             }
             relays += member.member().slots() > 0 ? 1 : 0;
             if (!member.id().isDialable()) {
-                outbound++;
+                outboundOnly++;
                 member.parent().ifPresent(parent -> parents.merge(parent, 1, Integer::sum));
             }
         }
-        int least = outbound > 0 && !source.isDialable() ? 1 : 0;
-        int missing = Math.max(least, outbound / RECIPIENTS_PER_RELAY) - relays;
+        int relaysMin = outboundOnly > 0 && !source.isDialable() ? 1 : 0;
+        int missing = Math.max(relaysMin, outboundOnly / RECIPIENTS_PER_RELAY) - relays;
         if (missing <= 0) {
             return;
         }

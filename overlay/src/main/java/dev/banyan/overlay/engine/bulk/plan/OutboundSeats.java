@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 final class OutboundSeats {
     private final NodeId source;
     /** Maps each recipient that took all stripes from a single relay in the last plan to that relay. */
-    private SortedMap<NodeId, NodeId> previous = new TreeMap<>();
+    private SortedMap<NodeId, NodeId> soleRelays = new TreeMap<>();
 
     OutboundSeats(NodeId source) {
         this.source = source;
@@ -39,7 +39,7 @@ final class OutboundSeats {
     }
 
     /** Returns the roster without the recipients that only dial out; the same map if it has none. */
-    SortedMap<NodeId, RosterMember> others(SortedMap<NodeId, RosterMember> roster) {
+    SortedMap<NodeId, RosterMember> withoutOutbound(SortedMap<NodeId, RosterMember> roster) {
         if (roster.keySet().stream().noneMatch(this::isOutboundRecipient)) {
             return roster;
         }
@@ -51,7 +51,7 @@ final class OutboundSeats {
     /**
      * Returns the planned seats, followed by a seat for each recipient that only dials out.
      *
-     * @param planned the seats of the {@link #others}, which keep their indices
+     * @param planned the seats of the {@link #withoutOutbound}, which keep their indices
      * @param weak slow members, which relay only if no other member can
      */
     List<Seat> addTo(List<Seat> planned, SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
@@ -63,7 +63,7 @@ final class OutboundSeats {
                 .toList();
         int stripes = planned.get(0).parents().size();
         SortedMap<NodeId, Integer> relays = relays(planned, roster, weak);
-        previous = assignWhole(recipients, relays.keySet());
+        soleRelays = assignSoleRelays(recipients, relays.keySet());
 
         int[] loads = new int[planned.size()];
         planned.forEach(seat -> seat.parents().stream()
@@ -75,10 +75,10 @@ final class OutboundSeats {
 
         List<Seat> seats = new ArrayList<>(planned);
         for (RosterMember recipient : recipients) {
-            NodeId relay = previous.get(recipient.id());
+            NodeId relay = soleRelays.get(recipient.id());
             seats.add(recipient.seat(
                     relay == null
-                            ? byStripe(stripes, leastLoaded, loads)
+                            ? chooseRelayPerStripe(stripes, leastLoaded, loads)
                             : Collections.nCopies(stripes, relays.getOrDefault(relay, StripePlan.NO_PARENT))));
         }
         return seats;
@@ -111,7 +111,7 @@ final class OutboundSeats {
      * Assigns an equal number of recipients to each relay: first its previous recipients, then its children in the
      * group's tree, then any others.
      */
-    private SortedMap<NodeId, NodeId> assignWhole(List<RosterMember> recipients, Set<NodeId> relays) {
+    private SortedMap<NodeId, NodeId> assignSoleRelays(List<RosterMember> recipients, Set<NodeId> relays) {
         SortedMap<NodeId, NodeId> assigned = new TreeMap<>();
         int share = relays.isEmpty() ? 0 : recipients.size() / relays.size();
         if (share == 0) {
@@ -119,13 +119,13 @@ final class OutboundSeats {
         }
         TreeMap<NodeId, Integer> room = new TreeMap<>();
         relays.forEach(relay -> room.put(relay, share));
-        recipients.forEach(m -> assign(m.id(), Optional.ofNullable(previous.get(m.id())), room, assigned));
-        recipients.forEach(m -> assign(m.id(), m.parent(), room, assigned));
-        recipients.forEach(m -> assign(m.id(), room.keySet().stream().findFirst(), room, assigned));
+        recipients.forEach(m -> assignIfRoom(m.id(), Optional.ofNullable(soleRelays.get(m.id())), room, assigned));
+        recipients.forEach(m -> assignIfRoom(m.id(), m.parent(), room, assigned));
+        recipients.forEach(m -> assignIfRoom(m.id(), room.keySet().stream().findFirst(), room, assigned));
         return assigned;
     }
 
-    private static void assign(
+    private static void assignIfRoom(
             NodeId recipient,
             Optional<NodeId> relay,
             SortedMap<NodeId, Integer> room,
@@ -137,7 +137,7 @@ final class OutboundSeats {
         }
     }
 
-    private static List<Integer> byStripe(int stripes, PriorityQueue<Integer> leastLoaded, int[] loads) {
+    private static List<Integer> chooseRelayPerStripe(int stripes, PriorityQueue<Integer> leastLoaded, int[] loads) {
         List<Integer> parents = new ArrayList<>();
         for (int stripe = 0; stripe < stripes; stripe++) {
             Integer relay = leastLoaded.poll();

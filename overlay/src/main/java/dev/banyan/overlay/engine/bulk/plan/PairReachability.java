@@ -42,28 +42,28 @@ public final class PairReachability {
      * dials within a site, and is derived from the failures within sites. Another applies to dials between sites, and is derived
      * from all failures.
      */
-    private static final class Scope {
-        final Set<NodeId> closed;
-        final Set<NodeId> restricted;
+    private static final class Presumptions {
+        final Set<NodeId> cannotAccept;
+        final Set<NodeId> cannotDial;
 
-        Scope(List<FailedDial> failures, Set<NodeId> isolated) {
-            closed = recurring(failures.stream().map(FailedDial::to), FAILURES_TO_GENERALISE);
-            restricted = recurring(
+        Presumptions(List<FailedDial> failures, Set<NodeId> isolated) {
+            cannotAccept = occurringAtLeast(failures.stream().map(FailedDial::to), FAILURES_TO_GENERALISE);
+            cannotDial = occurringAtLeast(
                     failures.stream()
-                            .filter(dial -> !closed.contains(dial.to()))
+                            .filter(dial -> !cannotAccept.contains(dial.to()))
                             .map(FailedDial::from),
                     FAILURES_TO_GENERALISE);
-            restricted.addAll(recurring(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
+            cannotDial.addAll(occurringAtLeast(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
             // Presume that an isolated member with repeated failures can neither dial nor be dialled. Trying the
             // opposite direction of each failed dial would cost that member a timeout in several transfers.
-            Set<NodeId> firewalled = recurring(
+            Set<NodeId> firewalled = occurringAtLeast(
                     failures.stream().flatMap(dial -> Stream.of(dial.from(), dial.to())), FAILURES_TO_GENERALISE);
             firewalled.retainAll(isolated);
-            closed.addAll(firewalled);
-            restricted.addAll(firewalled);
+            cannotAccept.addAll(firewalled);
+            cannotDial.addAll(firewalled);
         }
 
-        private static Set<NodeId> recurring(Stream<NodeId> members, int times) {
+        private static Set<NodeId> occurringAtLeast(Stream<NodeId> members, int times) {
             Map<NodeId, Integer> counts = new TreeMap<>();
             members.forEach(member -> counts.merge(member, 1, Integer::sum));
             counts.values().removeIf(count -> count < times);
@@ -73,9 +73,9 @@ public final class PairReachability {
 
     private final Map<NodeId, RosterMember> roster;
     private final Set<FailedDial> failures;
-    private final Set<NodeId> involved = new TreeSet<>();
-    private final Scope insideSites;
-    private final Scope betweenSites;
+    private final Set<NodeId> inFailedDials = new TreeSet<>();
+    private final Presumptions insideSites;
+    private final Presumptions betweenSites;
 
     /**
      * Derives the reachability from the roster and the reported failures.
@@ -87,23 +87,23 @@ public final class PairReachability {
     public PairReachability(Map<NodeId, RosterMember> roster, List<FailedDial> failures, Set<NodeId> isolated) {
         this.roster = roster;
         this.failures = new LinkedHashSet<>(failures);
-        failures.forEach(dial -> involved.addAll(List.of(dial.from(), dial.to())));
-        this.insideSites = new Scope(
+        failures.forEach(dial -> inFailedDials.addAll(List.of(dial.from(), dial.to())));
+        this.insideSites = new Presumptions(
                 failures.stream()
                         .filter(dial -> !crossesSites(dial.from(), dial.to()))
                         .toList(),
                 isolated);
-        this.betweenSites = new Scope(failures, isolated);
+        this.betweenSites = new Presumptions(failures, isolated);
     }
 
     /** Whether the member is behind NAT, or at either end of a failed dial. */
-    boolean restricts(NodeId node) {
-        return hasFailed(node)
+    boolean hasLimitedConnectivity(NodeId node) {
+        return isInFailedDial(node)
                 || member(node).filter(known -> known.member().isBehindNat()).isPresent();
     }
 
-    boolean hasFailed(NodeId node) {
-        return involved.contains(node);
+    boolean isInFailedDial(NodeId node) {
+        return inFailedDials.contains(node);
     }
 
     Optional<RosterMember> member(NodeId node) {
@@ -120,11 +120,11 @@ public final class PairReachability {
         if (dialler.parent().equals(Optional.of(to))) {
             return true;
         }
-        Scope scope = crossesSites(from, to) ? betweenSites : insideSites;
+        Presumptions scope = crossesSites(from, to) ? betweenSites : insideSites;
         return !isHiddenByNat(dialler, target)
                 && !failures.contains(new FailedDial(from, to))
-                && !scope.closed.contains(to)
-                && !scope.restricted.contains(from);
+                && !scope.cannotAccept.contains(to)
+                && !scope.cannotDial.contains(from);
     }
 
     /** Whether the target is behind NAT in another site than the dialler. */
@@ -137,7 +137,7 @@ public final class PairReachability {
      * parent that runs an earlier release (its roster entry has no connectivity) dials its children only if it is a
      * transfer's source that accepts no connections.
      */
-    boolean isReversed(NodeId parent, NodeId child) {
+    boolean mustParentDial(NodeId parent, NodeId child) {
         return !canDial(child, parent)
                 && canDial(parent, child)
                 && (!parent.isDialable()
@@ -147,8 +147,8 @@ public final class PairReachability {
     }
 
     /** Whether the parent can send to the child, whichever of them dials. */
-    boolean connects(NodeId parent, NodeId child) {
-        return canDial(child, parent) || isReversed(parent, child);
+    boolean canConnect(NodeId parent, NodeId child) {
+        return canDial(child, parent) || mustParentDial(parent, child);
     }
 
     boolean crossesSites(NodeId one, NodeId other) {

@@ -51,13 +51,13 @@ public final class PlanJob implements Runnable {
      * @param recipients identifies the members whose route must state that they are selected to receive the file (see
      *     {@link Route#recipient}); called on the job's thread
      */
-    public void divide(Predicate<NodeId> recipients) {
+    public void enableRoutes(Predicate<NodeId> recipients) {
         isRecipient = recipients;
     }
 
     @Override
     public void run() {
-        if (planner.isDue(roster) || forced) {
+        if (planner.needsNewPlan(roster) || forced) {
             if (elapsedIntervals < planner.deferralIntervals() && !forced) {
                 deferralIntervals = planner.deferralIntervals();
             } else {
@@ -78,7 +78,7 @@ public final class PlanJob implements Runnable {
 
     /**
      * Returns each member's part of the plan, in depth-first order of the group's tree. The list is empty if no new
-     * plan was made, or if {@link #divide} was not called.
+     * plan was made, or if {@link #enableRoutes} was not called.
      */
     public List<Route> routes() {
         return routes;

@@ -15,14 +15,14 @@ import java.util.TreeSet;
  * Chooses a member's pull peers: the additional members of its own site that it dials in order to request chunks from them.
  *
  * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each ring member dials up to
- * {@link #COUNT} of its successors, at most halfway around the ring. Thus no two members dial each other, and each accepts about as
+ * {@link #DIALLED_PEERS_MAX} of its successors, at most halfway around the ring. Thus no two members dial each other, and each accepts about as
  * many links as it dials. The members outside the ring dial members of the ring. If the source accepts connections, a sample of the
  * recipients in the source's site also dials the source. {@link TransferHeader#sourcePeerCount} limits the size of that sample,
  * separately for the ring and for the recipients that accept no connections.
  */
 final class PullPeers {
     /** The maximum number of peers that one member dials, excluding the source. */
-    static final int COUNT = 8;
+    static final int DIALLED_PEERS_MAX = 8;
 
     private final StripePlan plan;
 
@@ -48,22 +48,23 @@ final class PullPeers {
     List<Routing.Peer> of(NodeId member, Site site, TransferHeader header) {
         int seat = plan.seatOf(member).orElse(-1);
         List<Integer> ring = rings.getOrDefault(site, List.of());
-        List<Integer> alike = member.isDialable() ? ring : outbound.getOrDefault(site, List.of());
-        int position = Collections.binarySearch(alike, seat);
+        List<Integer> sameKindSeats = member.isDialable() ? ring : outbound.getOrDefault(site, List.of());
+        int position = Collections.binarySearch(sameKindSeats, seat);
         Set<Integer> chosen = new TreeSet<>();
         if (position >= 0 && member.isDialable()) {
-            addFollowing(ring, position, chosen);
+            addSuccessors(ring, position, chosen);
         } else if (!ring.isEmpty()) {
             // Ring members accept a limited number of links, and may be far outnumbered by the members outside the
             // ring. Each outside member therefore dials fewer peers as the number of outside members grows.
-            int count = Math.min(COUNT, 2 * COUNT * ring.size() / Math.max(1, alike.size()));
+            int count = Math.min(
+                    DIALLED_PEERS_MAX, 2 * DIALLED_PEERS_MAX * ring.size() / Math.max(1, sameKindSeats.size()));
             for (int i = 0; i < count; i++) {
                 chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));
             }
         }
         int sample = header.sourcePeerCount();
         if (position >= 0
-                && (long) position * sample % alike.size() < sample
+                && (long) position * sample % sameKindSeats.size() < sample
                 && header.source().isDialable()) {
             plan.seatOf(header.source())
                     .filter(source -> plan.seats().get(source).siteOrNone().equals(site))
@@ -77,11 +78,11 @@ final class PullPeers {
     }
 
     /** Chooses successors on the ring at geometrically growing distances, so that few hops connect any two members. */
-    private static void addFollowing(List<Integer> ring, int position, Set<Integer> chosen) {
+    private static void addSuccessors(List<Integer> ring, int position, Set<Integer> chosen) {
         int half = (2 * position < ring.size() ? ring.size() : ring.size() - 1) / 2;
         int distance = 0;
-        for (int i = 1; i <= COUNT && distance < half; i++) {
-            distance = Math.max(distance + 1, (int) StrictMath.pow(ring.size() / 2.5, (double) i / COUNT));
+        for (int i = 1; i <= DIALLED_PEERS_MAX && distance < half; i++) {
+            distance = Math.max(distance + 1, (int) StrictMath.pow(ring.size() / 2.5, (double) i / DIALLED_PEERS_MAX));
             chosen.add(ring.get((position + distance) % ring.size()));
         }
     }

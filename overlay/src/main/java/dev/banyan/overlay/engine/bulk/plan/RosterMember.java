@@ -22,11 +22,11 @@ public record RosterMember(Member member, Optional<NodeId> parent, AccessRate ac
         return member.siteOrNone();
     }
 
-    public RosterMember in(Site site) {
-        return new RosterMember(member.in(site), parent, access, holdsContent);
+    public RosterMember withSite(Site site) {
+        return new RosterMember(member.withSite(site), parent, access, holdsContent);
     }
 
-    public RosterMember holdingContent() {
+    public RosterMember withContentHeld() {
         return new RosterMember(member, parent, access, true);
     }
 
@@ -36,7 +36,7 @@ public record RosterMember(Member member, Optional<NodeId> parent, AccessRate ac
                 id(), member.dataAddress(), parents, member.site().filter(site -> !site.isNone()));
     }
 
-    public RosterMember with(AccessRate reported) {
+    public RosterMember withAccess(AccessRate reported) {
         return new RosterMember(member, parent, reported, holdsContent);
     }
 }

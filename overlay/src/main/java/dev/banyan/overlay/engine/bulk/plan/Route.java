@@ -58,17 +58,17 @@ public record Route(
         Routing whole = Routing.of(plan, node, member.site());
         Optional<Integer> seat = plan.seatOf(node);
         List<List<Peer>> candidates = new ArrayList<>();
-        Set<NodeId> named = new LinkedHashSet<>();
+        Set<NodeId> candidateIds = new LinkedHashSet<>();
         for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
             List<NodeId> found = new ArrayList<>();
             Predicate<NodeId> lost = peer -> found.contains(peer) || gone.test(peer);
             for (int i = 0; i < CANDIDATES_MAX && found.size() == i; i++) {
                 Optional<NodeId> next = seat.isPresent()
-                        ? plan.upstream(seat.get(), stripe, lost)
-                        : plan.substitutes().forNewcomer(node, member.site(), stripe, lost);
+                        ? plan.parentOrBackup(seat.get(), stripe, lost)
+                        : plan.substitutes().upstreamForNewcomer(node, member.site(), stripe, lost);
                 next.ifPresent(found::add);
             }
-            named.addAll(found);
+            candidateIds.addAll(found);
             List<Peer> peers = new ArrayList<>(found.size());
             for (NodeId peer : found) {
                 peers.add(whole.peer(peer).orElseThrow());
@@ -80,15 +80,21 @@ public record Route(
         List<Peer> children = new ArrayList<>();
         for (int index : seat.map(plan.substitutes()::childrenOf).orElse(List.of())) {
             StripePlan.Seat child = plan.seats().get(index);
-            boolean matters = !node.isDialable()
-                    || named.contains(child.node())
+            boolean isListed = !node.isDialable()
+                    || candidateIds.contains(child.node())
                     || !child.siteOrNone().equals(member.site());
-            if (matters && child.node().isDialable() && children.size() < CHILDREN_MAX) {
+            if (isListed && child.node().isDialable() && children.size() < CHILDREN_MAX) {
                 children.add(new Peer(child.node(), child.dataAddress(), child.site()));
             }
         }
         return new Route(
-                node, seat.isPresent(), recipient, candidates, children, Optional.empty(), reversals(whole, named));
+                node,
+                seat.isPresent(),
+                recipient,
+                candidates,
+                children,
+                Optional.empty(),
+                reversals(whole, candidateIds));
     }
 
     private static Reversals reversals(Routing whole, Set<NodeId> upstreams) {
@@ -143,7 +149,7 @@ public record Route(
      * no connections. Ignores {@code lost}, because the root makes a new plan when one of these children fails.
      */
     @Override
-    public List<NodeId> childrenToDial(Set<NodeId> lost) {
+    public List<NodeId> childrenToDialAsSource(Set<NodeId> lost) {
         return children.stream().map(Peer::node).toList();
     }
 

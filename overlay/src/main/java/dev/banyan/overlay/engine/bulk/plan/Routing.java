@@ -35,7 +35,7 @@ public interface Routing {
      * whole plan includes the members whose parent is in {@code lost} and is replaced by this member. A {@link Route} ignores
      * {@code lost}.
      */
-    List<NodeId> childrenToDial(Set<NodeId> lost);
+    List<NodeId> childrenToDialAsSource(Set<NodeId> lost);
 
     /** Returns the children that this member dials because they cannot dial this member. */
     List<NodeId> dialledChildren();
@@ -69,7 +69,7 @@ public interface Routing {
             }
 
             @Override
-            public List<NodeId> childrenToDial(Set<NodeId> lost) {
+            public List<NodeId> childrenToDialAsSource(Set<NodeId> lost) {
                 return plan.childrenOf(self, lost).stream()
                         .map(StripePlan.Seat::node)
                         .toList();

@@ -41,7 +41,7 @@ final class SitePlanner {
      * A block is full when it has this many members that can send chunks to others. A block consists of members that
      * are near each other in the group's tree, which keeps most links short in a large site.
      */
-    private static final int BLOCK_MEMBERS = 1000;
+    private static final int SENDERS_PER_BLOCK_MAX = 1000;
 
     /** A region, a site or a block. A unit and its trees are reused from plan to plan while it has members. */
     private final class Unit {
@@ -142,30 +142,31 @@ final class SitePlanner {
          * Appends each member's parent in the stripe to the member's list in {@code parents}. {@code upstream} is the
          * member that sends the stripe to this unit; it is null for a top-level unit.
          */
-        void collect(int stripe, @Nullable NodeId upstream, Map<NodeId, List<@Nullable NodeId>> parents) {
+        void collectParents(int stripe, @Nullable NodeId upstream, Map<NodeId, List<@Nullable NodeId>> parents) {
             for (NodeId member : memberTrees.keys()) {
                 NodeId parent = memberTrees.parent(member, stripe);
                 parents.computeIfAbsent(member, absent -> new ArrayList<>()).add(parent == null ? upstream : parent);
             }
             parts.forEach((key, part) -> {
                 String parent = partTrees.parent(key, stripe);
-                part.collect(stripe, parent == null ? upstream : partAt(parent).exporter(key, stripe), parents);
+                part.collectParents(
+                        stripe, parent == null ? upstream : partAt(parent).exporter(key, stripe), parents);
             });
         }
     }
 
     private final NodeId source;
     private final int stripes;
-    private final Unit all;
+    private final Unit rootUnit;
     private final Map<Site, Unit> branches = new TreeMap<>();
 
     /** The block number of each member, which is kept from plan to plan. */
-    private final Map<NodeId, Integer> blocks = new LinkedHashMap<>();
+    private final Map<NodeId, Integer> blockOfMember = new LinkedHashMap<>();
 
     SitePlanner(NodeId source, int stripes) {
         this.source = source;
         this.stripes = stripes;
-        this.all = new Unit("");
+        this.rootUnit = new Unit("");
     }
 
     /**
@@ -177,9 +178,9 @@ final class SitePlanner {
      *     source, or if the enclosing unit contains nothing but spokes.
      */
     List<Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Set<Site> spokes) {
-        all.clear();
+        rootUnit.clear();
         branches.values().forEach(Unit::clear);
-        blocks.keySet().retainAll(roster.keySet());
+        blockOfMember.keySet().retainAll(roster.keySet());
         bySite(roster).forEach((site, members) -> {
             if (isBranch(members)) {
                 addBranch(branches.computeIfAbsent(site, absent -> new Unit("")), members, weak);
@@ -187,14 +188,14 @@ final class SitePlanner {
                 addSite(site, members, weak, spokes.contains(site));
             }
         });
-        all.prune();
+        rootUnit.prune();
         branches.values().removeIf(Unit::prune);
         Map<NodeId, List<@Nullable NodeId>> parents = new LinkedHashMap<>();
         for (Unit unit :
-                Stream.concat(Stream.of(all), branches.values().stream()).toList()) {
+                Stream.concat(Stream.of(rootUnit), branches.values().stream()).toList()) {
             unit.plan(noExports());
             for (int stripe = 0; stripe < stripes; stripe++) {
-                unit.collect(stripe, null, parents);
+                unit.collectParents(stripe, null, parents);
             }
         }
         Map<NodeId, Integer> seatIndices = new LinkedHashMap<>();
@@ -261,7 +262,7 @@ final class SitePlanner {
     }
 
     private void addSite(Site site, List<RosterMember> members, Set<NodeId> weak, boolean spoke) {
-        Unit unit = all;
+        Unit unit = rootUnit;
         for (String level : site.path().split("/", -1)) {
             unit = unit.part(level);
         }
@@ -290,7 +291,7 @@ final class SitePlanner {
         assignBlocks(members);
         Map<Integer, Unit> units = new TreeMap<>();
         for (RosterMember member : members) {
-            units.computeIfAbsent(blocks.get(member.id()), block -> own.part(String.valueOf(block)))
+            units.computeIfAbsent(blockOfMember.get(member.id()), block -> own.part(String.valueOf(block)))
                     .members
                     .put(member.id(), member.id().equals(own.gateway) ? Role.HOLDER : roleOf(member, weak));
         }
@@ -304,21 +305,21 @@ final class SitePlanner {
     private void assignBlocks(List<RosterMember> members) {
         NavigableMap<Integer, Integer> sizes = new TreeMap<>();
         for (RosterMember member : members) {
-            Integer block = blocks.get(member.id());
+            Integer block = blockOfMember.get(member.id());
             if (block != null && canSend(member)) {
                 sizes.merge(block, 1, Integer::sum);
             }
         }
         int current = sizes.isEmpty() ? 0 : sizes.firstKey();
         for (RosterMember member : members) {
-            Integer block = blocks.get(member.id());
+            Integer block = blockOfMember.get(member.id());
             if (block != null && sizes.containsKey(block)) {
                 current = block;
             } else if (canSend(member)) {
-                current = sizes.getOrDefault(current, 0) < BLOCK_MEMBERS ? current : sizes.lastKey() + 1;
+                current = sizes.getOrDefault(current, 0) < SENDERS_PER_BLOCK_MAX ? current : sizes.lastKey() + 1;
                 sizes.merge(current, 1, Integer::sum);
             }
-            blocks.put(member.id(), current);
+            blockOfMember.put(member.id(), current);
         }
     }
 

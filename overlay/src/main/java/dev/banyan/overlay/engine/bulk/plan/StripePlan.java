@@ -146,11 +146,11 @@ public final class StripePlan {
     /** Returns the seat's parent in each stripe, or its {@linkplain Substitutes backup} if the parent is in {@code lost}. */
     public List<Optional<NodeId>> parentsOf(int seat, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
-                .mapToObj(stripe -> upstream(seat, stripe, lost::contains))
+                .mapToObj(stripe -> parentOrBackup(seat, stripe, lost::contains))
                 .toList();
     }
 
-    Optional<NodeId> upstream(int seat, int stripe, Predicate<NodeId> lost) {
+    Optional<NodeId> parentOrBackup(int seat, int stripe, Predicate<NodeId> lost) {
         Seat own = seats.get(seat);
         int parent = own.parents().get(stripe);
         if (parent == NO_PARENT || !lost.test(seats.get(parent).node())) {
@@ -162,7 +162,7 @@ public final class StripePlan {
         // replace its lost parent without forming a cycle.
         return own.node().isDialable()
                 ? substitutes().backup(seat, stripe, lost)
-                : substitutes().forNewcomer(own.node(), own.siteOrNone(), stripe, lost);
+                : substitutes().upstreamForNewcomer(own.node(), own.siteOrNone(), stripe, lost);
     }
 
     PullPeers pullPeers() {
@@ -197,7 +197,7 @@ public final class StripePlan {
     /** Returns the upstream of each stripe for a member that joined after the plan was made. */
     public List<Optional<NodeId>> parentsOf(NodeId newcomer, Site site, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
-                .mapToObj(stripe -> substitutes().forNewcomer(newcomer, site, stripe, lost::contains))
+                .mapToObj(stripe -> substitutes().upstreamForNewcomer(newcomer, site, stripe, lost::contains))
                 .toList();
     }
 

@@ -41,10 +41,10 @@ public final class StripePlanner {
     /** The fraction of all edges that departures and joins must affect to trigger a new plan. */
     private static final double REPLAN_SHARE = 0.1;
     /** The largest group whose forest is optimised after construction. The optimisation takes quadratic time. */
-    private static final int IMPROVED_MEMBERS_MAX = 200;
+    private static final int OPTIMISED_MEMBERS_MAX = 200;
 
     private static final int IMPROVEMENT_ROUNDS = 5;
-    private static final double CHANGE_SHARE = 0.02;
+    private static final double OPTIMISED_EDGES_SHARE = 0.02;
     /** The largest group that is planned as one {@link Forest}, which takes quadratic time. */
     private static final int FOREST_MEMBERS_MAX = 2000;
 
@@ -58,7 +58,7 @@ public final class StripePlanner {
      * The maximum number of stripes that the planner chooses when it does not use the count from the transfer's header.
      * More stripes would spread the chunks over too many concurrent links.
      */
-    private static final int OWN_STRIPES_MAX = 16;
+    private static final int CHOSEN_STRIPES_MAX = 16;
     /**
      * The first plan uses a stripe count other than the one in the transfer's header only if that saves more than this
      * fraction of the transfer time.
@@ -73,9 +73,9 @@ public final class StripePlanner {
      * A later plan changes the stripe count only if that also saves more than this many seconds, because opening the
      * new links takes time.
      */
-    private static final double RESTRIPE_SECONDS = 10;
+    private static final double RESTRIPE_SAVING_SECONDS_MIN = 10;
 
-    private static final int DOUBLINGS_MAX = 5;
+    private static final int BACKOFF_DOUBLINGS_MAX = 5;
     /**
      * The factor by which the limit on children per member may be raised to keep the existing forest. Planning from
      * scratch gives every member new parents, and makes the source resend chunks that other members already have.
@@ -83,7 +83,7 @@ public final class StripePlanner {
     private static final int CHILD_LIMIT_FACTOR_MAX = 2;
 
     private final TransferHeader header;
-    private final TreeMap<NodeId, Integer> indices = new TreeMap<>();
+    private final TreeMap<NodeId, Integer> forestIndices = new TreeMap<>();
     private int stripes;
     private StripeRelays relays;
     private final WeakMembers weakMembers;
@@ -98,15 +98,15 @@ public final class StripePlanner {
     private @Nullable SitePlanner sitePlanner;
 
     /** The last plan before {@link Detours} repaired it. {@link #published} is the repaired plan. */
-    private @Nullable StripePlan latest;
+    private @Nullable StripePlan planWithoutDetours;
 
     private @Nullable StripePlan published;
 
     private boolean isForest;
     /** Whether a change in the members' reported rates is the only reason for a new plan. */
-    private boolean onlyForRates;
+    private boolean onlyRatesChanged;
 
-    private int plansForRates;
+    private int rateChangePlanCount;
 
     private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of(), new TreeSet<>());
 
@@ -160,13 +160,14 @@ public final class StripePlanner {
     public int deferralIntervals() {
         // Plans by sites always use the longest back-off. If a new plan changes the member through which a stripe
         // enters a site, the site receives the chunks in flight twice. Such a change pays off only in a long transfer.
-        int doublings = sitePlanner == null ? Math.min(plansForRates, DOUBLINGS_MAX) : DOUBLINGS_MAX;
-        return onlyForRates ? 1 << doublings : 1;
+        int doublings =
+                sitePlanner == null ? Math.min(rateChangePlanCount, BACKOFF_DOUBLINGS_MAX) : BACKOFF_DOUBLINGS_MAX;
+        return onlyRatesChanged ? 1 << doublings : 1;
     }
 
     /** Whether enough has changed since the last plan to justify a new one. */
-    public boolean isDue(SortedMap<NodeId, RosterMember> roster) {
-        StripePlan planned = latest;
+    public boolean needsNewPlan(SortedMap<NodeId, RosterMember> roster) {
+        StripePlan planned = planWithoutDetours;
         if (planned == null) {
             return roster.size() > 1 && roster.containsKey(header.source());
         }
@@ -179,8 +180,8 @@ public final class StripePlanner {
                 || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
                 || needsDetours(roster)
                 || hasLostCrossSiteEdge(planned, roster);
-        onlyForRates = !affected;
-        return affected || weakMembers.haveChanged(outbound.others(roster));
+        onlyRatesChanged = !affected;
+        return affected || weakMembers.haveChanged(outbound.withoutOutbound(roster));
     }
 
     /**
@@ -194,13 +195,14 @@ public final class StripePlanner {
         StripePlan plan = published;
         return plan != null
                 && (roster.keySet().stream()
-                                .anyMatch(node -> reachability.hasFailed(node)
+                                .anyMatch(node -> reachability.isInFailedDial(node)
                                         && plan.seatOf(node).isEmpty())
-                        || (isRestricted(plan.seats()) && Detours.areNeeded(plan, header.source(), reachability)));
+                        || (hasRestrictedMember(plan.seats())
+                                && Detours.areNeeded(plan, header.source(), reachability)));
     }
 
-    private boolean isRestricted(List<StripePlan.Seat> seats) {
-        return seats.stream().anyMatch(seat -> reachability.restricts(seat.node()));
+    private boolean hasRestrictedMember(List<StripePlan.Seat> seats) {
+        return seats.stream().anyMatch(seat -> reachability.hasLimitedConnectivity(seat.node()));
     }
 
     /**
@@ -271,13 +273,13 @@ public final class StripePlanner {
         if (roster.size() < 2 || !roster.containsKey(header.source())) {
             return Optional.empty();
         }
-        SortedMap<NodeId, RosterMember> others = outbound.others(roster);
-        Set<NodeId> weak = weakMembers.choose(others);
-        StripePlan plan =
-                new StripePlan(version, isBySites(roster) ? bySites(roster, weak) : inOneSite(roster, others, weak));
-        plansForRates += latest != null && onlyForRates ? 1 : 0;
-        latest = plan;
-        published = isRestricted(plan.seats())
+        SortedMap<NodeId, RosterMember> others = outbound.withoutOutbound(roster);
+        Set<NodeId> weak = weakMembers.update(others);
+        StripePlan plan = new StripePlan(
+                version, usesSitePlanner(roster) ? planBySites(roster, weak) : planOneSite(roster, others, weak));
+        rateChangePlanCount += planWithoutDetours != null && onlyRatesChanged ? 1 : 0;
+        planWithoutDetours = plan;
+        published = hasRestrictedMember(plan.seats())
                 ? new StripePlan(version, new Detours(plan.seats(), header.source(), reachability, published).seats())
                 : plan;
         return Optional.of(published);
@@ -287,7 +289,7 @@ public final class StripePlanner {
      * Whether to use the {@link SitePlanner}. A transfer never switches back, because that would give every member new
      * parents.
      */
-    private boolean isBySites(SortedMap<NodeId, RosterMember> roster) {
+    private boolean usesSitePlanner(SortedMap<NodeId, RosterMember> roster) {
         return sitePlanner != null
                 || roster.size() > FOREST_MEMBERS_MAX
                 || roster.values().stream()
@@ -298,7 +300,7 @@ public final class StripePlanner {
                         > 1;
     }
 
-    private List<StripePlan.Seat> bySites(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+    private List<StripePlan.Seat> planBySites(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         if (sitePlanner == null) {
             int count = Math.min(Math.max(SITE_STRIPES_MIN, header.stripes()), Math.max(1, header.chunkCount()));
             sitePlanner = new SitePlanner(header.source(), count);
@@ -307,14 +309,15 @@ public final class StripePlanner {
         return sitePlanner.seats(roster, weak, plannedSpokes);
     }
 
-    private List<StripePlan.Seat> inOneSite(
+    private List<StripePlan.Seat> planOneSite(
             SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
 
-        List<StripePlan.Seat> seats = others.size() == 1 ? relays.seats(others, List.of()) : inStripes(others, weak);
+        List<StripePlan.Seat> seats =
+                others.size() == 1 ? relays.seats(others, List.of()) : planRelaysOrForest(others, weak);
         return outbound.addTo(seats, roster, weak);
     }
 
-    private List<StripePlan.Seat> inStripes(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+    private List<StripePlan.Seat> planRelaysOrForest(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         List<NodeId> eligible = roster.values().stream()
                 .filter(m -> m.member().slots() > 0 && !m.id().equals(header.source()) && !weak.contains(m.id()))
                 .map(RosterMember::id)
@@ -323,30 +326,30 @@ public final class StripePlanner {
         int interiors = eligible.size() / stripes;
         boolean wasForest = isForest;
         isForest = interiors > 1;
-        if (wasForest && !isForest && latest != null) {
-            relays.continueFrom(latest);
+        if (wasForest && !isForest && planWithoutDetours != null) {
+            relays.continueFrom(planWithoutDetours);
         }
-        return isForest ? inForest(roster, weak, interiors) : relays.seats(roster, eligible);
+        return isForest ? planForestSeats(roster, weak, interiors) : relays.seats(roster, eligible);
     }
 
     /** Switches to the stripe count with the shortest estimated transfer time, if the saving is large enough. */
     private void chooseStripeCount(int eligible, SortedMap<NodeId, RosterMember> roster) {
         int receivers = roster.size() - 1;
         int best = stripes;
-        for (int count = 2; count <= Math.min(eligible, OWN_STRIPES_MAX); count++) {
+        for (int count = 2; count <= Math.min(eligible, CHOSEN_STRIPES_MAX); count++) {
             boolean better = estimatedTime(count, eligible, receivers) < estimatedTime(best, eligible, receivers);
             best = better ? count : best;
         }
         double now = estimatedTime(stripes, eligible, receivers);
         double saved = now - estimatedTime(best, eligible, receivers);
-        boolean worthIt = latest == null
+        boolean worthIt = planWithoutDetours == null
                 ? saved > INITIAL_RESTRIPE_SHARE * now
-                : saved > RESTRIPE_SHARE * now && saved * copySeconds(roster) > RESTRIPE_SECONDS;
+                : saved > RESTRIPE_SHARE * now && saved * copySeconds(roster) > RESTRIPE_SAVING_SECONDS_MIN;
         if (worthIt) {
             stripes = best;
             relays = new StripeRelays(header.source(), stripes);
             forest = null;
-            indices.clear();
+            forestIndices.clear();
         }
     }
 
@@ -369,7 +372,8 @@ public final class StripePlanner {
         return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesEach / count);
     }
 
-    private List<StripePlan.Seat> inForest(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, int interiors) {
+    private List<StripePlan.Seat> planForestSeats(
+            SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, int interiors) {
         TreeMap<NodeId, RosterMember> strong = new TreeMap<>(roster);
         strong.keySet().removeAll(weak);
         Forest planned = forest(strong, interiors);
@@ -379,14 +383,15 @@ public final class StripePlanner {
     private Forest forest(SortedMap<NodeId, RosterMember> roster, int interiors) {
         index(roster);
         int limit = childLimit(roster.size() - 1, interiors);
-        boolean small = roster.size() <= IMPROVED_MEMBERS_MAX;
-        ForestSettings settings = new ForestSettings(stripes, small ? IMPROVEMENT_ROUNDS : 0, small ? CHANGE_SHARE : 0);
-        DelayFunction delays = new TreeDistance(roster, indices);
+        boolean small = roster.size() <= OPTIMISED_MEMBERS_MAX;
+        ForestSettings settings =
+                new ForestSettings(stripes, small ? IMPROVEMENT_ROUNDS : 0, small ? OPTIMISED_EDGES_SHARE : 0);
+        DelayFunction delays = new TreeDistance(roster, forestIndices);
         Optional<Forest> kept = Optional.empty();
         for (int wider = limit; forest != null && kept.isEmpty() && wider <= CHILD_LIMIT_FACTOR_MAX * limit; wider++) {
-            kept = forest.keep(delays, limits(roster, wider), settings);
+            kept = forest.tryReplan(delays, childLimits(roster, wider), settings);
         }
-        Forest planned = kept.orElseGet(() -> Forest.plan(delays, limits(roster, limit), settings));
+        Forest planned = kept.orElseGet(() -> Forest.plan(delays, childLimits(roster, limit), settings));
         forest = planned;
         return planned;
     }
@@ -396,21 +401,21 @@ public final class StripePlanner {
      * until the following plan, so a new member never inherits old edges.
      */
     private void index(SortedMap<NodeId, RosterMember> roster) {
-        TreeSet<Integer> taken = new TreeSet<>(indices.values());
-        indices.keySet().retainAll(roster.keySet());
+        TreeSet<Integer> taken = new TreeSet<>(forestIndices.values());
+        forestIndices.keySet().retainAll(roster.keySet());
         int free = 0;
         for (NodeId node : roster.keySet()) {
-            if (!indices.containsKey(node)) {
+            if (!forestIndices.containsKey(node)) {
                 while (taken.contains(free)) {
                     free++;
                 }
-                indices.put(node, free++);
+                forestIndices.put(node, free++);
             }
         }
     }
 
     /** Returns each member's child limit. The source has one child in each stripe. */
-    private ForestRoster limits(SortedMap<NodeId, RosterMember> roster, int limit) {
+    private ForestRoster childLimits(SortedMap<NodeId, RosterMember> roster, int limit) {
         TreeMap<Integer, Integer> limits = new TreeMap<>();
         roster.forEach((node, m) -> {
             boolean source = node.equals(header.source());
@@ -443,7 +448,7 @@ public final class StripePlanner {
             }
             for (int seat = 0; seat < nodes.size(); seat++) {
                 if (weak.contains(nodes.get(seat))) {
-                    parents.get(seat).add(leastLoaded(children));
+                    parents.get(seat).add(addChildToLeastLoaded(children));
                 }
             }
         }
@@ -455,7 +460,7 @@ public final class StripePlanner {
     }
 
     /** Returns the interior member with the fewest children, and increments its count. */
-    private static int leastLoaded(SortedMap<Integer, Integer> children) {
+    private static int addChildToLeastLoaded(SortedMap<Integer, Integer> children) {
         int least = Collections.min(children.entrySet(), Map.Entry.comparingByValue())
                 .getKey();
         children.merge(least, 1, Integer::sum);
@@ -463,7 +468,7 @@ public final class StripePlanner {
     }
 
     private int indexOf(NodeId node) {
-        Integer index = indices.get(node);
+        Integer index = forestIndices.get(node);
         if (index == null) {
             throw new IllegalStateException(node + " is not in the plan of " + header.id());
         }
@@ -480,15 +485,18 @@ public final class StripePlanner {
         private final int[] parents;
         private final int[] depths;
 
-        TreeDistance(SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, Integer> indices) {
-            int bound =
-                    indices.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
+        TreeDistance(SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, Integer> forestIndices) {
+            int bound = forestIndices.values().stream()
+                            .mapToInt(Integer::intValue)
+                            .max()
+                            .orElse(0)
+                    + 1;
             parents = new int[bound];
             depths = new int[bound];
             Arrays.fill(parents, Forest.NONE);
             for (RosterMember m : roster.values()) {
-                Integer index = indices.get(m.id());
-                Integer parent = m.parent().map(node -> indices.get(node)).orElse(null);
+                Integer index = forestIndices.get(m.id());
+                Integer parent = m.parent().map(node -> forestIndices.get(node)).orElse(null);
                 if (index != null && parent != null) {
                     parents[index] = parent;
                 }

@@ -32,7 +32,7 @@ final class StripeRelays {
      * @return one seat per member, in the order of {@code roster}
      */
     List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, List<NodeId> eligible) {
-        appoint(eligible);
+        assignRelays(eligible);
         List<NodeId> nodes = List.copyOf(roster.keySet());
         int sourceSeat = nodes.indexOf(source);
         List<Integer> relaySeats = new ArrayList<>();
@@ -71,7 +71,7 @@ final class StripeRelays {
     }
 
     /** Assigns each stripe without a relay to the eligible member that relays the fewest stripes. */
-    private void appoint(List<NodeId> eligible) {
+    private void assignRelays(List<NodeId> eligible) {
         relays.values().retainAll(eligible);
         TreeMap<NodeId, Integer> loads = new TreeMap<>();
         eligible.forEach(node -> loads.put(node, 0));

@@ -45,7 +45,7 @@ final class StripeTrees<T> {
     }
 
     /** A relay's child limit is the stripe count, but at least this number. Narrower trees would be too deep. */
-    private static final int CHILDREN_MIN = 4;
+    private static final int CHILD_LIMIT_MIN = 4;
 
     private static final int NO_HOME = -1;
 
@@ -63,7 +63,7 @@ final class StripeTrees<T> {
         int load;
 
         /** The number of free child slots in the stripe being planned. {@link #keptChildren} is for that stripe too. */
-        int room;
+        int freeSlots;
 
         final List<Vertex> keptChildren = new ArrayList<>(0);
 
@@ -85,7 +85,7 @@ final class StripeTrees<T> {
 
     StripeTrees(int stripes) {
         this.stripes = stripes;
-        this.childrenMax = Math.max(CHILDREN_MIN, stripes);
+        this.childrenMax = Math.max(CHILD_LIMIT_MIN, stripes);
         this.entries = new ArrayList<>(Collections.nCopies(stripes, null));
     }
 
@@ -109,12 +109,12 @@ final class StripeTrees<T> {
                     .map(target -> exports.computeIfAbsent(target, absent -> new Vertex(null)))
                     .toList();
             attached.add(new ArrayList<>());
-            unplaced.add(grow(stripe, stripeExports, attached.get(stripe)));
+            unplaced.add(buildTree(stripe, stripeExports, attached.get(stripe)));
         }
         for (int stripe = 0; stripe < stripes; stripe++) {
-            overflow(stripe, unplaced.get(stripe), attached.get(stripe));
+            attachUnplaced(stripe, unplaced.get(stripe), attached.get(stripe));
         }
-        serveOutbound();
+        attachOutbound();
     }
 
     /** Returns the vertex's parent in a stripe; null for the stripe's entry. */
@@ -165,11 +165,11 @@ final class StripeTrees<T> {
         List<Vertex> youngestFirst = new ArrayList<>(vertices.values());
         Collections.reverse(youngestFirst);
         for (Vertex vertex : youngestFirst) {
-            int poorest = indexOfLeast(counts);
-            if (vertex.relays && counts[vertex.home] > counts[poorest] + 1) {
+            int rarestHome = indexOfLeast(counts);
+            if (vertex.relays && counts[vertex.home] > counts[rarestHome] + 1) {
                 counts[vertex.home]--;
-                vertex.home = poorest;
-                counts[poorest]++;
+                vertex.home = rarestHome;
+                counts[rarestHome]++;
             }
         }
     }
@@ -218,13 +218,13 @@ final class StripeTrees<T> {
      * @param attached an output list, to which the attached vertices are added
      * @return the vertices for which there was no free child slot
      */
-    private List<Vertex> grow(int stripe, List<Vertex> stripeExports, List<Vertex> attached) {
+    private List<Vertex> buildTree(int stripe, List<Vertex> stripeExports, List<Vertex> attached) {
         Vertex entry = Objects.requireNonNull(entries.get(stripe));
         entry.parents.set(stripe, null);
         List<Vertex> others = new ArrayList<>();
         List<Vertex> relays = new ArrayList<>();
         for (Vertex vertex : vertices.values()) {
-            vertex.room = vertex.home == stripe ? childrenMax : 0;
+            vertex.freeSlots = vertex.home == stripe ? childrenMax : 0;
             vertex.keptChildren.clear();
             if (!vertex.equals(entry) && vertex.role != Role.OUTBOUND) {
                 others.add(vertex);
@@ -233,16 +233,16 @@ final class StripeTrees<T> {
                 }
             }
         }
-        entry.room = Math.max(1, entry.room);
+        entry.freeSlots = Math.max(1, entry.freeSlots);
         if (entry.home != stripe && !relays.isEmpty() && relays.stream().noneMatch(relay -> relay.home == stripe)) {
             // No relay has this stripe as its home. Give one relay a child slot, so that the entry's only child can
             // forward the stripe.
-            relays.get(stripe % relays.size()).room = 1;
+            relays.get(stripe % relays.size()).freeSlots = 1;
         }
         List<Vertex> withRoom = new ArrayList<>();
         List<Vertex> leaves = new ArrayList<>();
         for (Vertex vertex : others) {
-            (vertex.room > 0 ? withRoom : leaves).add(vertex);
+            (vertex.freeSlots > 0 ? withRoom : leaves).add(vertex);
         }
         // Attach lightly loaded relays first, so that they can later serve the vertices that find no free slot.
         leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
@@ -256,7 +256,7 @@ final class StripeTrees<T> {
         // Place the vertices that can take children first. Otherwise a leaf that keeps its parent could occupy the slot
         // that such a vertex needs. Interleave the exports with the relays, so that a stripe passes through the unit in
         // few hops.
-        place(stripe, alternating(withRoom, stripeExports), attached, unplaced);
+        place(stripe, interleave(withRoom, stripeExports), attached, unplaced);
         place(stripe, leaves, attached, unplaced);
         return unplaced;
     }
@@ -270,27 +270,27 @@ final class StripeTrees<T> {
         List<Vertex> loose = new ArrayList<>();
         for (Vertex vertex : order) {
             Vertex parent = vertex.parents.get(stripe);
-            if (parent != null && parent.present && parent.role != Role.OUTBOUND && parent.room > 0) {
-                parent.room--;
+            if (parent != null && parent.present && parent.role != Role.OUTBOUND && parent.freeSlots > 0) {
+                parent.freeSlots--;
                 parent.load++;
                 parent.keptChildren.add(vertex);
             } else {
                 loose.add(vertex);
             }
         }
-        attachKept(attached, 0);
+        addKeptSubtrees(attached, 0);
         int next = 0;
         for (Vertex vertex : loose) {
-            while (next < attached.size() && attached.get(next).room == 0) {
+            while (next < attached.size() && attached.get(next).freeSlots == 0) {
                 next++;
             }
             if (next == attached.size()) {
                 unplaced.add(vertex);
             } else {
-                attached.get(next).room--;
-                link(vertex, attached.get(next), stripe);
+                attached.get(next).freeSlots--;
+                setParent(vertex, attached.get(next), stripe);
                 attached.add(vertex);
-                attachKept(attached, attached.size() - 1);
+                addKeptSubtrees(attached, attached.size() - 1);
             }
         }
     }
@@ -299,19 +299,19 @@ final class StripeTrees<T> {
      * Extends {@code attached} with subtrees that were kept from the previous update. It appends the kept descendants
      * of every vertex in that list from index {@code first} on.
      */
-    private void attachKept(List<Vertex> attached, int first) {
+    private void addKeptSubtrees(List<Vertex> attached, int first) {
         for (int i = first; i < attached.size(); i++) {
             attached.addAll(attached.get(i).keptChildren);
             attached.get(i).keptChildren.clear();
         }
     }
 
-    private void link(Vertex child, Vertex parent, int stripe) {
+    private void setParent(Vertex child, Vertex parent, int stripe) {
         child.parents.set(stripe, parent);
         parent.load++;
     }
 
-    private static <E> List<E> alternating(List<E> first, List<E> second) {
+    private static <E> List<E> interleave(List<E> first, List<E> second) {
         List<E> all = new ArrayList<>();
         for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
             if (i < first.size()) {
@@ -326,9 +326,9 @@ final class StripeTrees<T> {
 
     /**
      * Attaches the vertices that found no free slot to relays, regardless of the relays' home stripes. {@link
-     * #leastLoadedOr} chooses the relay. If no relay is attached, the stripe's entry becomes the parent.
+     * #formerOrLeastLoaded} chooses the relay. If no relay is attached, the stripe's entry becomes the parent.
      */
-    private void overflow(int stripe, List<Vertex> unplaced, List<Vertex> attached) {
+    private void attachUnplaced(int stripe, List<Vertex> unplaced, List<Vertex> attached) {
         if (unplaced.isEmpty()) {
             return;
         }
@@ -337,9 +337,9 @@ final class StripeTrees<T> {
         PriorityQueue<Candidate<Vertex>> candidates = byLoad(relayVertices);
 
         for (Vertex vertex : unplaced) {
-            Vertex parent = leastLoadedOr(vertex.parents.get(stripe), relayVertices, candidates, childrenMax)
+            Vertex parent = formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, childrenMax)
                     .orElse(attached.get(0));
-            link(vertex, parent, stripe);
+            setParent(vertex, parent, stripe);
             if (vertex.relays) {
                 relayVertices.add(vertex);
                 candidates.add(new Candidate<>(vertex, vertex.load, relayVertices.size()));
@@ -352,7 +352,7 @@ final class StripeTrees<T> {
      * stripes from its relay over a single link. For the vertices that are left over by this division, a relay is
      * chosen separately for each stripe.
      */
-    private void serveOutbound() {
+    private void attachOutbound() {
         List<Vertex> outbound = vertices.values().stream()
                 .filter(vertex -> vertex.role == Role.OUTBOUND)
                 .toList();
@@ -369,8 +369,8 @@ final class StripeTrees<T> {
             for (int stripe = 0; stripe < stripes; stripe++) {
                 Optional<Vertex> parent = i < whole && stripe > 0
                         ? Optional.ofNullable(vertex.parents.get(0))
-                        : leastLoadedOr(vertex.parents.get(stripe), relayVertices, candidates, fairLoad);
-                link(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
+                        : formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, fairLoad);
+                setParent(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
             }
         }
     }
@@ -386,7 +386,7 @@ final class StripeTrees<T> {
      * Returns the former parent if it can still relay, and either its load is below {@code fairLoad} or no candidate
      * has a lower load. Otherwise returns the least loaded candidate.
      */
-    private Optional<Vertex> leastLoadedOr(
+    private Optional<Vertex> formerOrLeastLoaded(
             @Nullable Vertex former,
             Set<Vertex> relayVertices,
             PriorityQueue<Candidate<Vertex>> candidates,

@@ -39,7 +39,7 @@ final class Substitutes {
     private final Site[] sites;
 
     /** Caches, for each site, the members that serve its newcomers if no member is lost. */
-    private final Map<Site, List<NodeId>> serving = new LinkedHashMap<>();
+    private final Map<Site, List<NodeId>> newcomerUpstreams = new LinkedHashMap<>();
 
     Substitutes(List<Seat> seats) {
         this.seats = seats;
@@ -131,17 +131,18 @@ final class Substitutes {
         // If the stripe entered this site through the lost parent, use a sibling leaf in the same site as the backup.
         // Otherwise each leaf would receive its own copy from another site.
         boolean leafServes =
-                !relays(seat) && isEntry(parent, stripe) && site(parent).equals(site(seat));
-        Optional<NodeId> leaf = leafServes ? last(leavesInFront, Comparator.naturalOrder(), lost) : Optional.empty();
-        return leaf.isPresent() ? leaf : inEarlierSite(seat, parent, elsewhere, lost);
+                !relays(seat) && isSiteEntry(parent, stripe) && site(parent).equals(site(seat));
+        Optional<NodeId> leaf =
+                leafServes ? lastUsable(leavesInFront, Comparator.naturalOrder(), lost) : Optional.empty();
+        return leaf.isPresent() ? leaf : backupInEarlierSite(seat, parent, elsewhere, lost);
     }
 
-    private boolean isEntry(int seat, int stripe) {
+    private boolean isSiteEntry(int seat, int stripe) {
         int parent = parent(seat, stripe);
         return parent != StripePlan.NO_PARENT && !site(parent).equals(site(seat));
     }
 
-    private Optional<NodeId> inEarlierSite(int seat, int parent, List<Integer> siblings, Predicate<NodeId> lost) {
+    private Optional<NodeId> backupInEarlierSite(int seat, int parent, List<Integer> siblings, Predicate<NodeId> lost) {
         if (siblings.isEmpty()) {
             return Optional.empty();
         }
@@ -151,10 +152,10 @@ final class Substitutes {
         List<Integer> earlier = siblings.stream()
                 .filter(other -> relays(other) && bySite.compare(other, seat) < 0)
                 .toList();
-        return last(earlier, bySite.thenComparing(Comparator.naturalOrder()), lost);
+        return lastUsable(earlier, bySite.thenComparing(Comparator.naturalOrder()), lost);
     }
 
-    private Optional<NodeId> last(List<Integer> candidates, Comparator<Integer> order, Predicate<NodeId> lost) {
+    private Optional<NodeId> lastUsable(List<Integer> candidates, Comparator<Integer> order, Predicate<NodeId> lost) {
         return candidates.stream()
                 .filter(other -> node(other).isDialable() && !lost.test(node(other)))
                 .max(order)
@@ -171,21 +172,23 @@ final class Substitutes {
      * @param lost members to skip in favour of the next candidate. A loss changes the result only for the newcomers
      *     that used the lost member
      */
-    Optional<NodeId> forNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
+    Optional<NodeId> upstreamForNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
         int first = newcomer.name().hashCode() + stripe;
-        Optional<NodeId> usual =
-                pick(serving.computeIfAbsent(site, absent -> serving(site, node -> false)), first, lost);
-        return usual.isPresent() || seats.get(0).site().isEmpty() ? usual : pick(serving(site, lost), first, lost);
+        Optional<NodeId> usual = firstNotLost(
+                newcomerUpstreams.computeIfAbsent(site, absent -> newcomerUpstreams(site, node -> false)), first, lost);
+        return usual.isPresent() || seats.get(0).site().isEmpty()
+                ? usual
+                : firstNotLost(newcomerUpstreams(site, lost), first, lost);
     }
 
-    private static Optional<NodeId> pick(List<NodeId> able, int first, Predicate<NodeId> lost) {
-        return IntStream.range(0, able.size())
-                .mapToObj(next -> able.get(Math.floorMod(first + next, able.size())))
+    private static Optional<NodeId> firstNotLost(List<NodeId> choices, int first, Predicate<NodeId> lost) {
+        return IntStream.range(0, choices.size())
+                .mapToObj(next -> choices.get(Math.floorMod(first + next, choices.size())))
                 .filter(lost.negate())
                 .findFirst();
     }
 
-    private List<NodeId> serving(Site site, Predicate<NodeId> lost) {
+    private List<NodeId> newcomerUpstreams(Site site, Predicate<NodeId> lost) {
         int[] usable = IntStream.range(0, seats.size())
                 .filter(seat -> node(seat).isDialable() && !lost.test(node(seat)))
                 .toArray();

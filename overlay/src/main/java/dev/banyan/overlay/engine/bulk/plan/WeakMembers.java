@@ -25,12 +25,12 @@ final class WeakMembers {
      */
     private static final double WEAK_SHARE = 0.5;
 
-    private static final double RECEIVED_QUANTILE = 0.5;
+    private static final double DOWNLINK_QUANTILE = 0.5;
     /**
      * The quantile that defines the typical uplink rate. It is above the median, because most members have not had to
      * send at their full capacity and therefore report too low a rate.
      */
-    private static final double SENT_QUANTILE = 0.75;
+    private static final double UPLINK_QUANTILE = 0.75;
     /**
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
      * change the set of weak members in every plan.
@@ -38,21 +38,21 @@ final class WeakMembers {
     private static final double RECOVERY_FACTOR = 1.5;
 
     private final NodeId source;
-    private NavigableSet<NodeId> chosen = new TreeSet<>();
+    private NavigableSet<NodeId> lastWeak = new TreeSet<>();
 
     /** Creates an instance for one transfer. Its source never counts as weak, because it cannot be replaced. */
     WeakMembers(NodeId source) {
         this.source = source;
     }
 
-    Set<NodeId> choose(SortedMap<NodeId, RosterMember> roster) {
-        chosen = find(roster);
-        return Collections.unmodifiableSet(chosen);
+    Set<NodeId> update(SortedMap<NodeId, RosterMember> roster) {
+        lastWeak = find(roster);
+        return Collections.unmodifiableSet(lastWeak);
     }
 
     /** Whether the weak members differ from those of the latest plan, ignoring members that have left. */
     boolean haveChanged(SortedMap<NodeId, RosterMember> roster) {
-        NavigableSet<NodeId> stillPresent = new TreeSet<>(chosen);
+        NavigableSet<NodeId> stillPresent = new TreeSet<>(lastWeak);
         stillPresent.retainAll(roster.keySet());
         return !find(roster).equals(stillPresent);
     }
@@ -76,9 +76,9 @@ final class WeakMembers {
     }
 
     private NavigableSet<NodeId> findInSite(SortedMap<NodeId, RosterMember> roster) {
-        NavigableSet<NodeId> weak = receivingLittle(roster);
+        NavigableSet<NodeId> weak = slowReceivers(roster);
         Set<NodeId> receivingLittle = new TreeSet<>(weak);
-        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);
+        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(UPLINK_QUANTILE);
         roster.forEach((node, m) -> {
             AccessRate access = m.access();
             boolean sendsLittle = access.upFull() && access.up() < hysteresisFactor(node) * threshold;
@@ -92,8 +92,8 @@ final class WeakMembers {
         return weak;
     }
 
-    private NavigableSet<NodeId> receivingLittle(SortedMap<NodeId, RosterMember> roster) {
-        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(RECEIVED_QUANTILE);
+    private NavigableSet<NodeId> slowReceivers(SortedMap<NodeId, RosterMember> roster) {
+        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(DOWNLINK_QUANTILE);
         NavigableSet<NodeId> little = new TreeSet<>();
         roster.forEach((node, m) -> {
             long rate = m.access().down();
@@ -105,7 +105,7 @@ final class WeakMembers {
     }
 
     private double hysteresisFactor(NodeId node) {
-        return chosen.contains(node) ? RECOVERY_FACTOR : 1;
+        return lastWeak.contains(node) ? RECOVERY_FACTOR : 1;
     }
 
     /**

@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 final class AccessMeter {
     private final TransferState state;
-    private boolean begun;
-    private long beganNanos;
+    private boolean windowStarted;
+    private long windowStartNanos;
     private long receivedBytes;
     private long sentBytes;
 
@@ -23,31 +23,31 @@ final class AccessMeter {
     }
 
     void sent(int bytes) {
-        begin();
+        startWindow();
         sentBytes += bytes;
     }
 
     void received(int bytes) {
-        begin();
+        startWindow();
         receivedBytes += bytes;
     }
 
-    private void begin() {
-        if (!begun) {
-            begun = true;
-            beganNanos = state.nowNanos;
+    private void startWindow() {
+        if (!windowStarted) {
+            windowStarted = true;
+            windowStartNanos = state.nowNanos;
         }
     }
 
-    /** Marks the peers for which no chunk is waiting as {@link BulkPeer#keptUp}, and reports the rates at the end of each window. */
+    /** Marks the peers for which no chunk is waiting as {@link BulkPeer#uplinkKeptUp}, and reports the rates at the end of each window. */
     void update() {
         for (BulkPeer link : state.links.values()) {
-            link.everPushed |= link.downstream.isOn();
-            link.keptUp = link.keptUp || (!hasWaitingChunks(link) && countsForSaturation(link));
+            link.everPushed |= link.downstream.isPushing();
+            link.uplinkKeptUp = link.uplinkKeptUp || (!hasWaitingChunks(link) && countsForSaturation(link));
         }
-        if (begun && state.nowNanos - beganNanos >= AccessRate.WINDOW_NANOS) {
+        if (windowStarted && state.nowNanos - windowStartNanos >= AccessRate.WINDOW_NANOS) {
             report();
-            begun = false;
+            windowStarted = false;
             receivedBytes = 0;
             sentBytes = 0;
         }
@@ -58,7 +58,8 @@ final class AccessMeter {
      * peer that now takes its chunks from another member is ignored.
      */
     private boolean countsForSaturation(BulkPeer link) {
-        return link.downstream.isOn() || (link.everPushed && link.peerHas.nextClearBit(0) >= state.header.chunkCount());
+        return link.downstream.isPushing()
+                || (link.everPushed && link.peerHas.nextClearBit(0) >= state.header.chunkCount());
     }
 
     private boolean hasWaitingChunks(BulkPeer link) {
@@ -71,20 +72,21 @@ final class AccessMeter {
         for (BulkPeer link : state.links.values()) {
             if (countsForSaturation(link)) {
                 peers.add(link.peer);
-                full &= !link.keptUp;
+                full &= !link.uplinkKeptUp;
             }
-            link.keptUp = false;
+            link.uplinkKeptUp = false;
         }
         boolean upFull = full && !peers.isEmpty();
         Optional<NodeId> onlyTo = upFull && peers.size() == 1 ? Optional.of(peers.get(0)) : Optional.empty();
-        state.emit(new TransferEffect.Measured(new AccessRate(rate(receivedBytes), rate(sentBytes), upFull, onlyTo)));
+        state.emit(new TransferEffect.Measured(
+                new AccessRate(bitsPerSecond(receivedBytes), bitsPerSecond(sentBytes), upFull, onlyTo)));
     }
 
-    private long rate(long bytes) {
-        return (long) (bytes * 8e9 / (state.nowNanos - beganNanos));
+    private long bitsPerSecond(long bytes) {
+        return (long) (bytes * 8e9 / (state.nowNanos - windowStartNanos));
     }
 
     long nextWakeNanos() {
-        return begun ? beganNanos + AccessRate.WINDOW_NANOS : TreeProtocol.NEVER;
+        return windowStarted ? windowStartNanos + AccessRate.WINDOW_NANOS : TreeProtocol.NEVER;
     }
 }

@@ -128,10 +128,10 @@ public sealed interface BulkFrame {
     record End(long fileBytes, String digest, int check) implements BulkFrame {
         /** Creates the frame at the source, and computes its checksum. */
         public static End of(long fileBytes, String digest) {
-            return new End(fileBytes, digest, checkOf(fileBytes, digest));
+            return new End(fileBytes, digest, checksumOf(fileBytes, digest));
         }
 
-        private static int checkOf(long fileBytes, String digest) {
+        private static int checksumOf(long fileBytes, String digest) {
             CRC32C check = new CRC32C();
             check.update((fileBytes + " " + digest).getBytes(StandardCharsets.US_ASCII));
             return (int) check.getValue();
@@ -139,7 +139,7 @@ public sealed interface BulkFrame {
 
         /** Whether the checksum matches the other fields. */
         public boolean isIntact() {
-            return check == checkOf(fileBytes, digest);
+            return check == checksumOf(fileBytes, digest);
         }
 
         @Override
@@ -184,7 +184,7 @@ public sealed interface BulkFrame {
         static final Status NONE = new Status(StripeSet.NONE, false, false, false, false, false);
 
         /** Returns a status that reports no load, and sets only {@code lossy}. */
-        static Status quiet(boolean lossy) {
+        static Status withoutLoad(boolean lossy) {
             return lossy ? new Status(StripeSet.NONE, false, false, false, false, true) : NONE;
         }
 

@@ -15,14 +15,14 @@ final class BulkFrameHandler {
         this.state = state;
     }
 
-    void read(BulkPeer link, BulkFrame frame) {
+    void handle(BulkPeer link, BulkFrame frame) {
         boolean mayComeFirst = frame instanceof BulkFrame.HaveMap
                 || frame instanceof BulkFrame.PureRelay
                 || frame instanceof BulkFrame.End;
-        Optional<String> fault = link.mapReceived || mayComeFirst
+        Optional<String> fault = link.haveMapReceived || mayComeFirst
                 ? frame.accept(new FrameApplier(link))
                 : Optional.of("the first frame must be a have-map");
-        fault.ifPresent(reason -> state.protocolError(link, reason));
+        fault.ifPresent(reason -> state.closeForProtocolError(link, reason));
     }
 
     /** Applies a frame. Each method returns the protocol violation, or empty if the frame is valid. */
@@ -35,14 +35,14 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> haveMap(BulkFrame.HaveMap frame) {
-            if (!state.header.allowsBitmaps(frame.chunks(), frame.pages())) {
+            if (!state.header.allowsBitmapSizes(frame.chunks(), frame.pages())) {
                 return Optional.of("a have-map of " + frame.chunks().size() + " chunks and "
                         + frame.pages().size() + " pages for a file of " + state.header.chunkCount() + " and "
                         + state.header.pageCount());
             }
-            link.mapReceived = true;
-            link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
-            link.sharesLoad = link.takesStatus && !link.remote;
+            link.haveMapReceived = true;
+            link.exchangesStatus = frame.supportsPulls() && state.header.isPlanned();
+            link.canExchangePulls = link.exchangesStatus && !link.remote;
             link.peerHas.clear();
             link.peerHas.or(withinFile(frame.chunks()));
             if (link.pureRelay) {
@@ -52,15 +52,15 @@ final class BulkFrameHandler {
                 link.downstream.addSentTo(link.peerHas);
             }
             link.peerPages.or(frame.pages().toBitSet());
-            link.complete = !link.pureRelay
-                    && state.header.matchesBitmaps(frame.chunks(), frame.pages())
+            link.peerIsComplete = !link.pureRelay
+                    && state.header.matchesBitmapSizes(frame.chunks(), frame.pages())
                     && state.end.isKnown()
                     && frame.chunks().isFull()
                     && frame.pages().isFull();
             BitSet toSend = (BitSet) state.chunks.verified().clone();
             toSend.andNot(link.peerHas);
-            link.downstream.replace(toSend);
-            state.fresh.mapReceived(link);
+            link.downstream.replaceQueue(toSend);
+            state.fresh.onHaveMap(link);
             return Optional.empty();
         }
 
@@ -102,7 +102,7 @@ final class BulkFrameHandler {
             link.downstream.remove(index);
             if (!link.pureRelay) {
                 link.peerPages.set(state.header.pageOf(index));
-                state.fresh.heldBy(link, index);
+                state.fresh.markHeldBy(link, index);
             }
         }
 
@@ -110,9 +110,9 @@ final class BulkFrameHandler {
         public Optional<String> status(BulkFrame.Status frame) {
             // Load matters only within a site. A remote peer may still report its load, if it believes that it is in
             // this site.
-            link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
+            link.status = link.canExchangePulls ? frame : BulkFrame.Status.withoutLoad(frame.lossy());
             link.hasSeenPulls |= link.isPulling();
-            link.hasServed |= link.status.serves();
+            link.hasServedPulls |= link.status.serves();
             return Optional.empty();
         }
 
@@ -123,19 +123,20 @@ final class BulkFrameHandler {
                 return Optional.of("it has more than " + queuedMax + " pulls outstanding");
             }
             frame.indexes()
-                    .forEach(index -> link.pullQueue.putIfAbsent(index, state.nowNanos + SpareCapacity.QUEUE_NANOS));
+                    .forEach(index ->
+                            link.pullQueue.putIfAbsent(index, state.nowNanos + LowPrioritySender.PULL_WAIT_NANOS));
             return Optional.empty();
         }
 
         @Override
         public Optional<String> decline(BulkFrame.Decline frame) {
             for (int index : frame.indexes()) {
-                if (link.pulls.declined(index, state.nowNanos)) {
+                if (link.pulls.recordDecline(index, state.nowNanos)) {
                     state.puller.declined(index);
                 } else if (index < state.header.chunkCount() && state.header.chunkLength(index) <= link.creditBytes()) {
                     // The chunk has already arrived: the peer had pushed it before the pull reached the peer. This node
                     // counted it as a pulled chunk, which needs no credit, so charge it to the peer's credit now.
-                    link.receivedBytes += state.header.chunkLength(index);
+                    link.usedCreditBytes += state.header.chunkLength(index);
                 } else {
                     return Optional.of("it declined chunk " + index + ", which was not pulled");
                 }
@@ -145,8 +146,8 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> upstream(BulkFrame.Upstream frame) {
-            link.downstream.push(frame.stripes());
-            link.sentNanos = state.nowNanos;
+            link.downstream.setPushedStripes(frame.stripes());
+            link.lastSentNanos = state.nowNanos;
             if (frame.stripes().isEmpty()) {
                 state.send(link, new BulkFrame.Stopped(link.downstream.sentBytes()));
             }
@@ -155,16 +156,16 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> stopped(BulkFrame.Stopped frame) {
-            if (link.stopsDue == 0) {
+            if (link.unconfirmedStops == 0) {
                 return Optional.of("it sent an unsolicited Stopped frame");
             }
-            if (frame.sentBytes() < link.receivedBytes || frame.sentBytes() > link.grantedBytes) {
-                return Optional.of("it reported stopping at " + frame.sentBytes() + " bytes, but " + link.receivedBytes
-                        + " were received and its credit is " + link.grantedBytes);
+            if (frame.sentBytes() < link.usedCreditBytes || frame.sentBytes() > link.grantedBytes) {
+                return Optional.of("it reported stopping at " + frame.sentBytes() + " bytes, but "
+                        + link.usedCreditBytes + " were received and its credit is " + link.grantedBytes);
             }
-            link.stopsDue--;
+            link.unconfirmedStops--;
             link.grantedBytes = frame.sentBytes();
-            link.settledBytes = frame.sentBytes();
+            link.sentBytesAtStop = frame.sentBytes();
             return Optional.empty();
         }
 
@@ -178,7 +179,7 @@ final class BulkFrameHandler {
                 return Optional.of("it granted an implausible credit of " + frame.bytes() + " bytes after "
                         + link.downstream.sentBytes() + " were sent");
             }
-            link.downstream.grant(frame.bytes());
+            link.downstream.setGrant(frame.bytes());
             return Optional.empty();
         }
 
@@ -197,16 +198,16 @@ final class BulkFrameHandler {
                 }
                 last = index;
             }
-            indexes.forEach(this::requested);
+            indexes.forEach(this::queueRequested);
             return Optional.empty();
         }
 
-        private void requested(int index) {
+        private void queueRequested(int index) {
             link.peerHas.clear(index);
-            link.downstream.notReceived(index);
+            link.downstream.clearSent(index);
             if (state.chunks.isVerified(index)) {
-                link.downstream.add(index);
-                link.downstream.ask(index);
+                link.downstream.enqueue(index);
+                link.downstream.markRequested(index);
             }
         }
 
@@ -215,7 +216,7 @@ final class BulkFrameHandler {
             if (frame.end() < 1 || frame.end() > state.header.pageCount()) {
                 return Optional.of("it requested " + frame.end() + " pages of " + state.header.pageCount());
             }
-            link.pagesWanted = frame.end();
+            link.pagesRequestedByPeer = frame.end();
             return Optional.empty();
         }
 
@@ -229,7 +230,7 @@ final class BulkFrameHandler {
         public Optional<String> end(BulkFrame.End frame) {
             return state.isSource && !state.end.isKnown()
                     ? Optional.of("it announced the end of the stream before the source reached it")
-                    : state.end.apply(frame);
+                    : state.end.applyEndFrame(frame);
         }
     }
 }

@@ -27,15 +27,15 @@ final class BulkPeer {
     final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
     /** Whether the ends exchange {@link BulkFrame.Status} frames: the peer supports them, and the transfer is planned. */
-    boolean takesStatus;
+    boolean exchangesStatus;
 
-    /** Whether {@link #takesStatus} holds and the peer is in this site, so that the two ends may pull from each other. */
-    boolean sharesLoad;
+    /** Whether {@link #exchangesStatus} holds and the peer is in this site, so that the two ends may pull from each other. */
+    boolean canExchangePulls;
 
     /** Whether either end has ever reported that it pulls. From then on, the peer reports whether it serves pulls. */
     boolean hasSeenPulls;
 
-    boolean hasServed;
+    boolean hasServedPulls;
 
     /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
     boolean lossy;
@@ -54,7 +54,7 @@ final class BulkPeer {
     final BitSet unreported = new BitSet();
 
     /** The chunks that this node, as a pure relay, has reported to the peer as wanted. */
-    final BitSet wanted = new BitSet();
+    final BitSet wantedFromPeer = new BitSet();
 
     /** Whether this node has ever been the peer's upstream. */
     boolean everPushed;
@@ -62,24 +62,24 @@ final class BulkPeer {
      * Whether, at some moment of the current measurement interval, no chunk for the peer was waiting for the network.
      * If so, {@link AccessMeter} does not consider this node's uplink saturated.
      */
-    boolean keptUp;
+    boolean uplinkKeptUp;
 
     /** When this node last sent the peer a chunk, or received an {@link BulkFrame.Upstream} frame from it. */
-    long sentNanos;
+    long lastSentNanos;
 
     /** When the peer last delivered a chunk while it was the upstream of that chunk's stripe. */
-    long pushedNanos = Long.MIN_VALUE;
+    long lastPushArrivalNanos = Long.MIN_VALUE;
 
-    boolean mapReceived;
+    boolean haveMapReceived;
     boolean endSent;
     /** The number of digest pages that the peer has requested early. */
-    int pagesWanted;
+    int pagesRequestedByPeer;
     /** The number of digest pages that this node has requested early from the peer. */
-    int pagesAsked;
+    int pagesRequestedFromPeer;
     /** Whether the peer has reported that it has the whole file. */
-    boolean complete;
+    boolean peerIsComplete;
     /** Whether both ends have the whole file, and {@link TransferEffect.LinkDone} has been emitted. */
-    boolean done;
+    boolean linkDoneEmitted;
 
     /**
      * Whether the peer, while it was this node's upstream, offered chunks but did not send them; see {@link CatchUp}.
@@ -99,19 +99,19 @@ final class BulkPeer {
      * The credit that the peer has used, in bytes of payload. Pulled chunks use no credit. {@link #grantedBytes} is the
      * total credit that the peer has been granted.
      */
-    long receivedBytes;
+    long usedCreditBytes;
 
     long grantedBytes;
     /**
      * The total payload that the peer had sent when it last confirmed that it had stopped pushing ({@link
      * BulkFrame.Stopped}), in bytes. Some of these bytes may still be in flight.
      */
-    long settledBytes;
+    long sentBytesAtStop;
     /**
      * The number of this node's requests to stop pushing that the peer has not yet confirmed with {@link
      * BulkFrame.Stopped}. Until the peer confirms, its remaining credit is unknown, and this node grants no more.
      */
-    int stopsDue;
+    int unconfirmedStops;
     /** The stripes that this node last asked the peer to push ({@link BulkFrame.Upstream}). */
     StripeSet requestedStripes = StripeSet.NONE;
 
@@ -130,8 +130,8 @@ final class BulkPeer {
     }
 
     /** Discards the state of chunks beyond the end of piped input. */
-    void endsAt(int chunkCount) {
-        for (BitSet chunks : List.of(peerHas, unreported, wanted)) {
+    void truncateTo(int chunkCount) {
+        for (BitSet chunks : List.of(peerHas, unreported, wantedFromPeer)) {
             chunks.clear(chunkCount, Math.max(chunkCount, chunks.length()));
         }
         downstream.chunkCountChanged();
@@ -139,28 +139,28 @@ final class BulkPeer {
 
     /** The credit that remains after the chunks received so far, in bytes. */
     long creditBytes() {
-        return grantedBytes - receivedBytes;
+        return grantedBytes - usedCreditBytes;
     }
 
     /**
      * Like {@link #creditBytes}, but excludes bytes that the peer has reported as sent and that are still in flight.
      */
-    long unusedBytes() {
-        return grantedBytes - Math.max(receivedBytes, settledBytes);
+    long unusedCreditBytes() {
+        return grantedBytes - Math.max(usedCreditBytes, sentBytesAtStop);
     }
 
     /** Whether chunks may still arrive that the peer pushed before it was stopped. */
     boolean isDraining() {
-        return stopsDue > 0 || receivedBytes < settledBytes;
+        return unconfirmedStops > 0 || usedCreditBytes < sentBytesAtStop;
     }
 
     /** Whether the peer has sent its have-map, and is not suspected of having failed. */
     boolean isUsable() {
-        return mapReceived && !suspected;
+        return haveMapReceived && !suspected;
     }
 
     /** Whether this node may pull from the peer now. */
-    boolean serves() {
+    boolean servesPulls() {
         return status.serves() && isUsable() && !pureRelay && badChunks == 0;
     }
 
@@ -170,7 +170,7 @@ final class BulkPeer {
      * resort.
      */
     boolean isLeaf() {
-        return hasSeenPulls && !hasServed && !toSource && !pureRelay;
+        return hasSeenPulls && !hasServedPulls && !toSource && !pureRelay;
     }
 
     boolean isPulling() {
@@ -182,7 +182,7 @@ final class BulkPeer {
         return !pureRelay && peerHas.get(index);
     }
 
-    int offersOf(BitSet chunks) {
+    int offeredCount(BitSet chunks) {
         return pureRelay ? 0 : offered(chunks).cardinality();
     }
 

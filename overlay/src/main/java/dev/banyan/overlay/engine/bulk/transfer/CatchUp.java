@@ -27,14 +27,14 @@ final class CatchUp {
 
     private final TransferState state;
     private final long graceNanos;
-    private final long pauseNanos;
+    private final long silentUpstreamWaitNanos;
 
     private @Nullable BulkPeer sourceLink;
     private @Nullable BulkPeer lastUpstream;
     private boolean isCatchingUp;
     private boolean expectsSource;
     private long beganNanos = Long.MAX_VALUE;
-    private long receivedBytesAtGrace = -1;
+    private long receivedBytesAtGraceStart = -1;
     private long graceEndsNanos = Long.MIN_VALUE;
 
     /**
@@ -43,14 +43,14 @@ final class CatchUp {
      * @param announcedBySource whether this node learnt of the transfer directly from the source, so that its first
      *     link to the source does not indicate a repair
      * @param graceNanos the minimum length of a grace period
-     * @param pauseNanos how long this node waits for a previous upstream that has gone silent, counted from the last
+     * @param silentUpstreamWaitNanos how long this node waits for a previous upstream that has gone silent, counted from the last
      *     chunk
      */
-    CatchUp(TransferState state, boolean announcedBySource, long graceNanos, long pauseNanos) {
+    CatchUp(TransferState state, boolean announcedBySource, long graceNanos, long silentUpstreamWaitNanos) {
         this.state = state;
         this.expectsSource = announcedBySource;
         this.graceNanos = graceNanos;
-        this.pauseNanos = pauseNanos;
+        this.silentUpstreamWaitNanos = silentUpstreamWaitNanos;
     }
 
     /**
@@ -77,16 +77,16 @@ final class CatchUp {
         expectsSource = false;
         // Start another grace period only if data has arrived since the last one began. Otherwise a flapping link would
         // renew the grace period indefinitely.
-        if (isRepair && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
-            receivedBytesAtGrace = state.counters.receivedBytes;
+        if (isRepair && state.counters.receivedBytes > receivedBytesAtGraceStart && isRemainderLarge()) {
+            receivedBytesAtGraceStart = state.counters.receivedBytes;
             isCatchingUp = true;
             graceEndsNanos = state.nowNanos + graceNanos;
-            if (hasSilentRelay()) {
+            if (isUpstreamSilent()) {
                 // Before the first chunk, measure the wait for the silent upstream from now. Measured from the start of
                 // the transfer, it might already be over, because the first chunk can take many seconds to arrive on
                 // busy machines.
                 long fromNanos = state.counters.receivedBytes > 0 ? lastProgressNanos() : state.nowNanos;
-                graceEndsNanos = Math.max(graceEndsNanos, fromNanos + pauseNanos);
+                graceEndsNanos = Math.max(graceEndsNanos, fromNanos + silentUpstreamWaitNanos);
             }
         }
     }
@@ -96,7 +96,7 @@ final class CatchUp {
      * may only be paused, and may hold chunks that the source has already sent. If this node has never had an upstream,
      * returns whether the idle timeout has passed without a chunk.
      */
-    private boolean hasSilentRelay() {
+    private boolean isUpstreamSilent() {
         long idleAtNanos = lastProgressNanos() + state.settings.upstreamIdle().toNanos();
         boolean isIdle = state.nowNanos >= idleAtNanos;
         return lastUpstream == null ? isIdle : !lastUpstream.toSource && (lastUpstream.suspected || isIdle);
@@ -128,7 +128,7 @@ final class CatchUp {
      * @param chosen the upstream that the caller would otherwise use
      */
     @Nullable
-    BulkPeer upstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
+    BulkPeer overrideUpstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
         if (isCatchingUp && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
             isCatchingUp = false;
             return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
@@ -137,7 +137,7 @@ final class CatchUp {
             return chosen;
         }
         BitSet missing = state.chunks.missing();
-        if (current != null && current != chosen && current.offersOf(missing) > 0) {
+        if (current != null && current != chosen && current.offeredCount(missing) > 0) {
             if (mayReplaceSource(current) && state.nowNanos < stallDeadlineNanos()) {
                 return current;
             }
@@ -145,7 +145,7 @@ final class CatchUp {
         }
         return state.links.values().stream()
                 .filter(this::mayReplaceSource)
-                .filter(link -> link.offersOf(missing) > state.settings.requestWindow())
+                .filter(link -> link.offeredCount(missing) > state.settings.requestWindow())
                 .findFirst()
                 .orElse(chosen);
     }
@@ -159,6 +159,10 @@ final class CatchUp {
     }
 
     private boolean mayReplaceSource(BulkPeer link) {
-        return link.isUsable() && !link.stalled && !link.remote && !link.toSource && !state.atFault.contains(link.peer);
+        return link.isUsable()
+                && !link.stalled
+                && !link.remote
+                && !link.toSource
+                && !state.faultyPeers.contains(link.peer);
     }
 }

@@ -25,50 +25,50 @@ final class ChunkTable {
     private final BitSet unwanted = new BitSet();
 
     private final TreeMap<Integer, Integer> linkOfUnverifiedChunk = new TreeMap<>();
-    private final NavigableMap<Integer, Request> asked = new TreeMap<>();
+    private final NavigableMap<Integer, Request> requests = new TreeMap<>();
     /** The number of lacking chunks in each stripe. */
-    private int[] lackingOf;
+    private int[] lackingPerStripe;
 
     private long verifiedBytes;
     private long unstoredBytes;
 
     ChunkTable(TransferHeader header) {
         this.header = header;
-        this.lackingOf = new int[header.stripes()];
+        this.lackingPerStripe = new int[header.stripes()];
         recountLacking();
     }
 
     /** Applies the exact length of piped input, and drops the requests for chunks beyond it. */
-    void endsAt(TransferHeader exact) {
+    void setExactLength(TransferHeader exact) {
         header = exact;
         unwanted.clear(exact.chunkCount(), Math.max(exact.chunkCount(), unwanted.length()));
-        asked.tailMap(exact.chunkCount(), true).clear();
+        requests.tailMap(exact.chunkCount(), true).clear();
         recountLacking();
     }
 
     void setStripeCount(int stripes) {
-        lackingOf = new int[stripes];
+        lackingPerStripe = new int[stripes];
         recountLacking();
     }
 
     private int stripeOf(int index) {
-        return index % lackingOf.length;
+        return index % lackingPerStripe.length;
     }
 
     private void recountLacking() {
         int chunks = header.chunkCount();
-        int stripes = lackingOf.length;
-        Arrays.setAll(lackingOf, stripe -> (chunks + stripes - 1 - stripe) / stripes);
+        int stripes = lackingPerStripe.length;
+        Arrays.setAll(lackingPerStripe, stripe -> (chunks + stripes - 1 - stripe) / stripes);
         // While the length of piped input is unknown, the header may state a million chunks. Iterate only over the set
         // bits.
         BitSet notLacking = (BitSet) received.clone();
         notLacking.or(unwanted);
-        notLacking.stream().takeWhile(index -> index < chunks).forEach(index -> lackingOf[stripeOf(index)]--);
+        notLacking.stream().takeWhile(index -> index < chunks).forEach(index -> lackingPerStripe[stripeOf(index)]--);
     }
 
     private void markReceived(int index) {
         if (lacks(index)) {
-            lackingOf[stripeOf(index)]--;
+            lackingPerStripe[stripeOf(index)]--;
         }
         received.set(index);
     }
@@ -76,7 +76,7 @@ final class ChunkTable {
     private void markNotReceived(int index) {
         received.clear(index);
         if (lacks(index)) {
-            lackingOf[stripeOf(index)]++;
+            lackingPerStripe[stripeOf(index)]++;
         }
     }
 
@@ -94,7 +94,7 @@ final class ChunkTable {
     void received(int index, int link) {
         markReceived(index);
         linkOfUnverifiedChunk.put(index, link);
-        asked.remove(index);
+        requests.remove(index);
         unstoredBytes += header.chunkLength(index);
     }
 
@@ -106,7 +106,7 @@ final class ChunkTable {
     }
 
     /** Records that a chunk failed verification, and returns the link that delivered it. */
-    int rejected(int index) {
+    int markRejected(int index) {
         markNotReceived(index);
         unstoredBytes -= header.chunkLength(index);
         return takeDeliveringLink(index);
@@ -120,11 +120,11 @@ final class ChunkTable {
         return link;
     }
 
-    int storedFromBegin() {
+    int storedPrefixCount() {
         return stored.nextClearBit(0);
     }
 
-    boolean isUnstored(int index) {
+    boolean awaitsStoring(int index) {
         return verified.get(index) && !stored.get(index);
     }
 
@@ -134,8 +134,8 @@ final class ChunkTable {
         unstoredBytes -= header.chunkLength(index);
     }
 
-    /** Discards a verified chunk that was not stored. It stays unwanted until {@link #want} includes it again. */
-    void forgotten(int index) {
+    /** Discards a verified chunk that was not stored. It stays unwanted until {@link #setWanted} includes it again. */
+    void forget(int index) {
         unwanted.set(index);
         markNotReceived(index);
         verified.clear(index);
@@ -144,7 +144,7 @@ final class ChunkTable {
     }
 
     /** Discards all stored chunks, because the file is lost. */
-    void fileLost() {
+    void discardStored() {
         stored.stream().forEach(index -> {
             markNotReceived(index);
             verified.clear(index);
@@ -154,32 +154,32 @@ final class ChunkTable {
     }
 
     /** Replaces the set of wanted chunks. Received chunks are not affected. */
-    void want(BitSet chunks) {
+    void setWanted(BitSet chunks) {
         BitSet changed = (BitSet) unwanted.clone();
         unwanted.clear();
         unwanted.set(0, header.chunkCount());
         unwanted.andNot(chunks);
-        asked.keySet().removeIf(unwanted::get);
+        requests.keySet().removeIf(unwanted::get);
         changed.xor(unwanted);
         changed.andNot(received);
         // Adjust the counts only for the chunks that have changed, because the file may have a million chunks.
-        changed.stream().forEach(index -> lackingOf[stripeOf(index)] += unwanted.get(index) ? -1 : 1);
+        changed.stream().forEach(index -> lackingPerStripe[stripeOf(index)] += unwanted.get(index) ? -1 : 1);
     }
 
-    void ask(int index, int link, long deadlineNanos) {
-        asked.put(index, new Request(link, deadlineNanos));
+    void addRequest(int index, int link, long deadlineNanos) {
+        requests.put(index, new Request(link, deadlineNanos));
     }
 
     void cancelRequest(int index) {
-        asked.remove(index);
+        requests.remove(index);
     }
 
-    Map<Integer, Request> asked() {
-        return asked;
+    Map<Integer, Request> requests() {
+        return requests;
     }
 
     boolean hasRequests(int link) {
-        return !asked.isEmpty() && asked.values().stream().anyMatch(open -> open.link() == link);
+        return !requests.isEmpty() && requests.values().stream().anyMatch(open -> open.link() == link);
     }
 
     /** Returns the set, not a copy, of received chunks. Callers must not modify it. */
@@ -196,7 +196,7 @@ final class ChunkTable {
     }
 
     boolean lacksAnyOf(int stripe) {
-        return lackingOf[stripe] > 0;
+        return lackingPerStripe[stripe] > 0;
     }
 
     boolean lacksAny() {
@@ -204,12 +204,12 @@ final class ChunkTable {
     }
 
     int lackingCountOf(int stripe) {
-        return lackingOf[stripe];
+        return lackingPerStripe[stripe];
     }
 
     int lackingCount() {
         int count = 0;
-        for (int ofStripe : lackingOf) {
+        for (int ofStripe : lackingPerStripe) {
             count += ofStripe;
         }
         return count;
@@ -218,7 +218,7 @@ final class ChunkTable {
     /** Returns a new set of the wanted chunks that have been neither received nor requested. */
     BitSet missing() {
         BitSet missing = lacking();
-        asked.keySet().forEach(missing::clear);
+        requests.keySet().forEach(missing::clear);
         return missing;
     }
 
@@ -241,10 +241,10 @@ final class ChunkTable {
     }
 
     boolean allStored() {
-        return stored.length() == header.chunkCount() && storedFromBegin() == header.chunkCount();
+        return stored.length() == header.chunkCount() && storedPrefixCount() == header.chunkCount();
     }
 
-    boolean hasNone() {
+    boolean hasReceivedNothing() {
         return received.isEmpty();
     }
 

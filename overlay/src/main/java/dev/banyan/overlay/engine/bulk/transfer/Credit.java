@@ -33,7 +33,7 @@ final class Credit {
     /**
      * The bytes of credit that could not be granted since the last {@link #update}, because the allowance was spent.
      */
-    private long unpaidBytes;
+    private long allowanceShortfallBytes;
 
     Credit(TransferState state, HoldBack holdBack) {
         this.state = state;
@@ -43,22 +43,22 @@ final class Credit {
     /** Extends the credit of each upstream and of a dealing source, if the increase justifies a frame. */
     void update() {
         for (BulkPeer link : state.links.values()) {
-            if (!state.inbound.appliesTo(link)) {
+            if (!state.inboundAllowance.appliesTo(link)) {
                 update(link);
             }
         }
-        state.inbound.linksInTurn().forEach(this::update);
-        state.inbound.need(unpaidBytes);
-        unpaidBytes = 0;
+        state.inboundAllowance.linksInServiceOrder().forEach(this::update);
+        state.inboundAllowance.requestSlotFor(allowanceShortfallBytes);
+        allowanceShortfallBytes = 0;
     }
 
     /**
      * Reclaims the unused credit of peers in other sites, because it was granted under the previous cross-site limit.
      */
     void limitChanged() {
-        for (BulkPeer link : state.inbound.linksInTurn()) {
-            if (link.unusedBytes() > 0 && link.stopsDue == 0) {
-                state.stop(link);
+        for (BulkPeer link : state.inboundAllowance.linksInServiceOrder()) {
+            if (link.unusedCreditBytes() > 0 && link.unconfirmedStops == 0) {
+                state.stopPeer(link);
                 link.requestedStripes = StripeSet.NONE;
             }
         }
@@ -66,12 +66,12 @@ final class Credit {
 
     private void update(BulkPeer upstream) {
         StripeSet stripes = state.stripesFrom(upstream);
-        if (upstream.stopsDue > 0) {
+        if (upstream.unconfirmedStops > 0) {
             return;
         }
         if (stripes.isEmpty()) {
-            if (state.isDealer(upstream)) {
-                updateDealer(upstream);
+            if (state.isDealingSource(upstream)) {
+                extendDealerCredit(upstream);
             }
             return;
         }
@@ -88,13 +88,13 @@ final class Credit {
         if (!isWorthAFrame(extension, credit, stripes)) {
             return;
         }
-        if (state.inbound.appliesTo(upstream)) {
+        if (state.inboundAllowance.appliesTo(upstream)) {
             extension = chargeAllowance(upstream, stripes, extension);
         }
         if (extension > 0) {
             if (credit < state.header.chunkBytes()) {
                 // The upstream had too little credit for a chunk until now, so its silence does not count as idle time.
-                state.active(upstream);
+                state.restartSilenceTimeout(upstream);
             }
             grant(upstream, extension);
         }
@@ -128,7 +128,7 @@ final class Credit {
         long bytes = state.freeBytes();
         for (BulkPeer link : state.links.values()) {
             int stripes = state.stripesFrom(link).size();
-            long share = stripes == 0 && state.isDealer(link)
+            long share = stripes == 0 && state.isDealingSource(link)
                     ? state.windowBytes() / 4
                     : state.windowBytes() / 4 * 3 / state.stripeCount() * stripes;
             bytes -= Math.max(0, share - link.creditBytes());
@@ -136,7 +136,7 @@ final class Credit {
         return bytes;
     }
 
-    private void updateDealer(BulkPeer source) {
+    private void extendDealerCredit(BulkPeer source) {
         long share = state.windowBytes() / 4;
         long extension = Math.min(share - source.creditBytes(), state.freeBytes());
         if (extension >= Math.max(state.header.chunkBytes(), share / 4)) {
@@ -154,38 +154,38 @@ final class Credit {
         long lacking = state.lackingBytes(stripes);
         long maxBytes = Math.max(
                 REMOTE_CREDIT_CHUNKS_MIN * chunk,
-                state.inbound.bytesIn(REMOTE_CREDIT_NANOS) / state.stripeCount() * stripes.size());
+                state.inboundAllowance.bytesIn(REMOTE_CREDIT_NANOS) / state.stripeCount() * stripes.size());
         long target = Math.min(Math.min(credit + extension, maxBytes), lacking + chunk - 1) / chunk * chunk;
         long price = Math.min(target, lacking) - credit;
-        if (price <= 0 || state.inbound.spend(upstream, price)) {
+        if (price <= 0 || state.inboundAllowance.trySpend(upstream, price)) {
             return target - credit;
         }
-        long part = state.inbound.balanceBytes() / chunk * chunk;
-        unpaidBytes += price - part;
-        return part > 0 && state.inbound.spend(upstream, part) ? part : 0;
+        long part = state.inboundAllowance.balanceBytes() / chunk * chunk;
+        allowanceShortfallBytes += price - part;
+        return part > 0 && state.inboundAllowance.trySpend(upstream, part) ? part : 0;
     }
 
     private boolean isWorthAFrame(long extension, long credit, StripeSet stripes) {
         int chunk = state.header.chunkBytes();
         // The remaining credit and the extension may each be less than a chunk. Grant the extension if their sum is
         // enough for a chunk.
-        boolean enables = credit < chunk && credit + extension >= chunk;
+        boolean completesChunk = credit < chunk && credit + extension >= chunk;
         long step = state.windowBytes() / GRANTS_PER_WINDOW / state.stripeCount() * stripes.size();
-        return enables || extension >= Math.max(chunk, step);
+        return completesChunk || extension >= Math.max(chunk, step);
     }
 
     /**
      * Ensures that the peer has {@code bytes} of unused credit. Returns false if the reserved quarter of the window has
      * no room, or the allowance is spent.
      */
-    boolean cover(BulkPeer link, long bytes) {
-        long extension = bytes - link.unusedBytes();
+    boolean ensureCredit(BulkPeer link, long bytes) {
+        long extension = bytes - link.unusedCreditBytes();
         if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - requestCreditBytes())) {
             return false;
         }
         if (extension > 0) {
-            if (!state.inbound.spend(link, extension)) {
-                unpaidBytes = Math.max(unpaidBytes, extension);
+            if (!state.inboundAllowance.trySpend(link, extension)) {
+                allowanceShortfallBytes = Math.max(allowanceShortfallBytes, extension);
                 return false;
             }
             grant(link, extension);
@@ -199,7 +199,7 @@ final class Credit {
      */
     private long requestCreditBytes() {
         return state.links.values().stream()
-                .filter(link -> !state.isUpstream(link) && !state.isDealer(link) && link.stopsDue == 0)
+                .filter(link -> !state.isUpstream(link) && !state.isDealingSource(link) && link.unconfirmedStops == 0)
                 .mapToLong(BulkPeer::creditBytes)
                 .sum();
     }

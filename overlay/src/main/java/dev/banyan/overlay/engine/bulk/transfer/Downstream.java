@@ -17,7 +17,7 @@ final class Downstream {
     /** The subset of {@link #toSend} that belongs to the pushed stripes. */
     private final BitSet toPush = new BitSet();
 
-    private final BitSet asked = new BitSet();
+    private final BitSet requested = new BitSet();
 
     /** The chunks that the link has yet to send, with the credit in bytes that each has used. */
     private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
@@ -32,16 +32,16 @@ final class Downstream {
     private long sentBytes;
 
     /** Whether this node pushes any stripe to the peer. */
-    boolean isOn() {
+    boolean isPushing() {
         return !stripes.isEmpty();
     }
 
-    boolean pushes(int index) {
+    boolean isInPushedStripes(int index) {
         return stripes.has(index);
     }
 
     boolean pushesAll() {
-        return isOn() && stripes.size() == stripes.count();
+        return isPushing() && stripes.size() == stripes.count();
     }
 
     /**
@@ -52,7 +52,7 @@ final class Downstream {
         if (cached == null) {
             cached = new BitSet(chunkCount);
             for (int index = 0; index < chunkCount; index++) {
-                cached.set(index, pushes(index));
+                cached.set(index, isInPushedStripes(index));
             }
             ofPushedStripes = cached;
         }
@@ -64,11 +64,11 @@ final class Downstream {
     }
 
     /** Replaces the pushed stripes. An empty set cancels unused credit and outstanding requests. */
-    void push(StripeSet stripeSet) {
+    void setPushedStripes(StripeSet stripeSet) {
         stripes = stripeSet;
         ofPushedStripes = null;
         if (stripes.isEmpty()) {
-            asked.clear();
+            requested.clear();
             grantBytes = sentBytes;
         }
         rebuildToPush();
@@ -79,22 +79,22 @@ final class Downstream {
         for (int index = stripes.isEmpty() ? -1 : toSend.nextSetBit(0);
                 index >= 0;
                 index = toSend.nextSetBit(index + 1)) {
-            if (pushes(index)) {
+            if (isInPushedStripes(index)) {
                 toPush.set(index);
             }
         }
         toPushCount = toPush.cardinality();
     }
 
-    void replace(BitSet chunks) {
+    void replaceQueue(BitSet chunks) {
         toSend.clear();
         toSend.or(chunks);
         rebuildToPush();
     }
 
-    void add(int index) {
+    void enqueue(int index) {
         toSend.set(index);
-        if (pushes(index) && !toPush.get(index)) {
+        if (isInPushedStripes(index) && !toPush.get(index)) {
             toPush.set(index);
             toPushCount++;
         }
@@ -106,17 +106,17 @@ final class Downstream {
             toPush.clear(index);
             toPushCount--;
         }
-        asked.clear(index);
+        requested.clear(index);
     }
 
     void retain(BitSet chunks) {
         toSend.and(chunks);
-        asked.and(chunks);
+        requested.and(chunks);
         rebuildToPush();
     }
 
-    void ask(int index) {
-        asked.set(index);
+    void markRequested(int index) {
+        requested.set(index);
     }
 
     /** Whether the peer has, or is being sent, every chunk that this node has. */
@@ -131,7 +131,7 @@ final class Downstream {
     /** Returns the number of chunks that wait to be pushed or that the peer has requested. */
     int dueCount() {
         return toPushCount
-                + (int) asked.stream().filter(index -> !toPush.get(index)).count();
+                + (int) requested.stream().filter(index -> !toPush.get(index)).count();
     }
 
     int unsentCount() {
@@ -140,14 +140,14 @@ final class Downstream {
 
     /** Whether the chunk's bytes are still needed for this peer. */
     boolean needs(int index) {
-        return unsent.containsKey(index) || asked.get(index) || toPush.get(index);
+        return unsent.containsKey(index) || requested.get(index) || toPush.get(index);
     }
 
     /**
      * Returns the lowest requested chunk, or else the lowest chunk to push if it is below {@code limit}; otherwise -1.
      */
-    int next(int limit) {
-        int index = asked.nextSetBit(0);
+    int nextToSend(int limit) {
+        int index = requested.nextSetBit(0);
         if (index >= 0) {
             return index;
         }
@@ -164,12 +164,12 @@ final class Downstream {
         return stripes;
     }
 
-    boolean maySend(int bytes) {
+    boolean hasCreditFor(int bytes) {
         return sentBytes + bytes <= grantBytes;
     }
 
     /** Records that a chunk was handed to the link; {@code creditBytes} is 0 for a pulled chunk. */
-    void sending(int index, int creditBytes) {
+    void markSending(int index, int creditBytes) {
         remove(index);
         unsent.put(index, creditBytes);
         sent.set(index);
@@ -197,7 +197,7 @@ final class Downstream {
     }
 
     /** Marks the chunk as not sent, because the peer has requested it. */
-    void notReceived(int index) {
+    void clearSent(int index) {
         sent.clear(index);
     }
 
@@ -209,10 +209,10 @@ final class Downstream {
     }
 
     /**
-     * Reverts {@link #sending} for a chunk that could not be sent, and returns whether the link had been handed that
+     * Reverts {@link #markSending} for a chunk that could not be sent, and returns whether the link had been handed that
      * chunk.
      */
-    boolean notSent(int index) {
+    boolean revertSending(int index) {
         Integer creditBytes = unsent.remove(index);
         if (creditBytes != null) {
             sent.clear(index);
@@ -225,7 +225,7 @@ final class Downstream {
         return grantBytes;
     }
 
-    void grant(long bytes) {
+    void setGrant(long bytes) {
         grantBytes = bytes;
     }
 

@@ -17,49 +17,49 @@ final class EarlyPages {
     private static final int STEP_PAGES = 32;
 
     private final TransferState state;
-    private int wantedHere;
+    private int locallyWantedCount;
 
     EarlyPages(TransferState state) {
         this.state = state;
     }
 
     /** Sets the number of pages that this node needs to search its previous version. */
-    void want(int count) {
-        wantedHere = count;
+    void setLocallyWantedCount(int count) {
+        locallyWantedCount = count;
     }
 
     /** Returns the number of pages, from the start of the file, that this node or a peer currently wants early. */
-    int end() {
+    int wantedCount() {
         int end = 0;
-        if (wantedHere > 0) {
+        if (locallyWantedCount > 0) {
             int held = state.pages.nextClearBit(0);
-            end = Math.min(wantedHere, held / STEP_PAGES * STEP_PAGES + OUTSTANDING_PAGES_MAX);
+            end = Math.min(locallyWantedCount, held / STEP_PAGES * STEP_PAGES + OUTSTANDING_PAGES_MAX);
         }
         for (BulkPeer link : state.links.values()) {
-            end = Math.max(end, link.pagesWanted);
+            end = Math.max(end, link.pagesRequestedByPeer);
         }
         return end;
     }
 
     /** Whether this node lacks a page that is wanted early. */
     boolean isWaiting() {
-        return state.pages.nextClearBit(0) < end();
+        return state.pages.nextClearBit(0) < wantedCount();
     }
 
     void update() {
-        int end = end();
+        int end = wantedCount();
         if (end == 0) {
             return;
         }
         BulkPeer upstream = state.upstreams[STRIPE];
         boolean lacksPages = !state.isSource && state.pages.nextClearBit(0) < end;
-        if (lacksPages && upstream != null && end > upstream.pagesAsked) {
-            upstream.pagesAsked = end;
+        if (lacksPages && upstream != null && end > upstream.pagesRequestedFromPeer) {
+            upstream.pagesRequestedFromPeer = end;
             state.send(upstream, new BulkFrame.PagesWanted(end));
         }
         for (BulkPeer link : state.links.values()) {
-            if (link.pagesWanted > 0 && link.mapReceived) {
-                state.sendPages(link, 0, link.pagesWanted);
+            if (link.pagesRequestedByPeer > 0 && link.haveMapReceived) {
+                state.sendPages(link, 0, link.pagesRequestedByPeer);
             }
         }
     }

@@ -36,11 +36,11 @@ final class EndGame {
     /**
      * The start of the period over which the average interval between chunks is measured. It lies just before the
      * arrival of the first chunk, and is moved forward by any time that this node spends without an upstream. The
-     * period ends at {@link #arrivalNanos}, the arrival of the latest chunk.
+     * period ends at {@link #lastArrivalNanos}, the arrival of the latest chunk.
      */
-    private long beganNanos;
+    private long averagingStartNanos;
 
-    private long arrivalNanos;
+    private long lastArrivalNanos;
     private long updatedNanos;
     private boolean lacksUpstream;
 
@@ -64,11 +64,11 @@ final class EndGame {
         long count = state.counters.receivedBytes / state.header.chunkBytes();
         if (count > receivedCount) {
             receivedCount = count;
-            arrivalNanos = state.nowNanos;
+            lastArrivalNanos = state.nowNanos;
         }
         if (lacksUpstream || count == 0) {
-            beganNanos += state.nowNanos - updatedNanos;
-            arrivalNanos = Math.max(arrivalNanos, beganNanos);
+            averagingStartNanos += state.nowNanos - updatedNanos;
+            lastArrivalNanos = Math.max(lastArrivalNanos, averagingStartNanos);
         }
         updatedNanos = state.nowNanos;
         lacksUpstream = !state.hasUpstream();
@@ -97,7 +97,7 @@ final class EndGame {
 
     /** Returns the timeout for the remaining chunks of the stripe. */
     private long timeoutNanos(int stripe) {
-        long gapNanos = (arrivalNanos - beganNanos) / receivedCount * state.stripeCount();
+        long gapNanos = (lastArrivalNanos - averagingStartNanos) / receivedCount * state.stripeCount();
         return Math.max(
                 state.settings.upstreamIdle().toNanos(), LATE_FACTOR * gapNanos * state.chunks.lackingCountOf(stripe));
     }
@@ -106,10 +106,10 @@ final class EndGame {
      * Returns the late chunks that have not been requested. They are in descending order: the upstreams push in
      * ascending order, so the highest chunk is the least likely to arrive twice.
      */
-    NavigableSet<Integer> late() {
+    NavigableSet<Integer> lateChunks() {
         TreeSet<Integer> late = new TreeSet<>(Comparator.reverseOrder());
         deadlines.forEach((index, deadline) -> {
-            boolean asked = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
+            boolean asked = state.chunks.requests().containsKey(index) || state.chunksToRetry.containsKey(index);
             if (!asked && isLate(index, deadline.link())) {
                 late.add(index);
             }
@@ -129,7 +129,7 @@ final class EndGame {
     /** Records the arrival of a lacking chunk, before its verification. */
     void arrived(int index) {
         expectedTwice.set(
-                index, deadlines.containsKey(index) && state.chunks.asked().containsKey(index));
+                index, deadlines.containsKey(index) && state.chunks.requests().containsKey(index));
     }
 
     /** Notifies the upstreams at once if a valid chunk was expected from two neighbours, to prevent a duplicate. */

@@ -25,7 +25,7 @@ final class EvenStripes {
     private static final int LATE_QUEUES = 4 * AHEAD_QUEUES;
 
     private final TransferState state;
-    private int limit = Integer.MAX_VALUE;
+    private int pushLimit = Integer.MAX_VALUE;
     private long wakeNanos = TreeProtocol.NEVER;
 
     EvenStripes(TransferState state) {
@@ -33,23 +33,23 @@ final class EvenStripes {
     }
 
     void update() {
-        limit = Integer.MAX_VALUE;
+        pushLimit = Integer.MAX_VALUE;
         wakeNanos = TreeProtocol.NEVER;
         if (!state.isSource || state.stripeCount() == 1) {
             return;
         }
         int lead = 0;
         for (BulkPeer link : state.links.values()) {
-            lead = takesAll(link) ? lead : Math.max(lead, link.downstream.firstToPush());
+            lead = takesAllStripes(link) ? lead : Math.max(lead, link.downstream.firstToPush());
         }
         for (BulkPeer link : state.links.values()) {
             int first = link.downstream.firstToPush();
-            long stallsNanos = link.sentNanos + STALL_NANOS;
-            if (!takesAll(link)
+            long stallsNanos = link.lastSentNanos + STALL_NANOS;
+            if (!takesAllStripes(link)
                     && first >= 0
                     && first > lead - indexSpan(state, LATE_QUEUES, link)
                     && state.nowNanos < stallsNanos) {
-                limit = Math.min(limit, first + indexSpan(state, AHEAD_QUEUES, link));
+                pushLimit = Math.min(pushLimit, first + indexSpan(state, AHEAD_QUEUES, link));
                 wakeNanos = Math.min(wakeNanos, stallsNanos);
             }
         }
@@ -60,19 +60,20 @@ final class EvenStripes {
      * site. The threshold is {@code AHEAD_QUEUES * unsentChunksLimit - 2} chunks of one stripe. Always false for a peer
      * that takes all stripes.
      */
-    static boolean trails(TransferState state, BulkPeer link) {
-        int limit = link.downstream.firstToPush()
+    static boolean trailsOtherStripes(TransferState state, BulkPeer link) {
+        int pushLimit = link.downstream.firstToPush()
                 + indexSpan(state, AHEAD_QUEUES, link)
                 - 2 * link.downstream.stripes().count();
-        return !takesAll(link)
-                && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
+        return !takesAllStripes(link)
+                && state.links.values().stream()
+                        .anyMatch(other -> !other.remote && other.downstream.sentEnd() > pushLimit);
     }
 
     /**
      * Whether the peer takes all stripes from the source. Its progress is not that of any single stripe, so it delays
      * no other link.
      */
-    private static boolean takesAll(BulkPeer link) {
+    private static boolean takesAllStripes(BulkPeer link) {
         return link.downstream.pushesAll();
     }
 
@@ -84,11 +85,11 @@ final class EvenStripes {
     }
 
     /** The lowest chunk index that must not be pushed yet. */
-    int limit() {
-        return limit;
+    int pushLimit() {
+        return pushLimit;
     }
 
-    /** The earliest time at which a stripe that restricts {@link #limit} counts as stalled. */
+    /** The earliest time at which a stripe that restricts {@link #pushLimit} counts as stalled. */
     long nextWakeNanos() {
         return wakeNanos;
     }

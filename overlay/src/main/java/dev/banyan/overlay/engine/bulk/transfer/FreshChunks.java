@@ -17,7 +17,7 @@ final class FreshChunks {
     private final TransferState state;
     private final BitSet fresh = new BitSet();
     private boolean dealing;
-    private boolean hasCompleteCopy;
+    private boolean relayHasWholeFile;
 
     /** At the source: the bytes that members have pulled. */
     private long pulledBytes;
@@ -32,7 +32,7 @@ final class FreshChunks {
         this.state = state;
     }
 
-    void add(int index) {
+    void addIfFresh(int index) {
         for (BulkPeer link : state.links.values()) {
             if (isRelay(link) && link.offers(index)) {
                 return;
@@ -42,17 +42,17 @@ final class FreshChunks {
     }
 
     /** Records that the peer has the chunk, or is being sent it. */
-    void heldBy(BulkPeer link, int index) {
+    void markHeldBy(BulkPeer link, int index) {
         if (isRelay(link)) {
             fresh.clear(index);
         }
     }
 
     /** Handles a have-map. The chunks of a relay are no longer fresh, unless it is a pure relay. */
-    void mapReceived(BulkPeer link) {
+    void onHaveMap(BulkPeer link) {
         if (isRelay(link) && !link.pureRelay) {
             fresh.andNot(link.peerHas);
-            hasCompleteCopy |= link.complete;
+            relayHasWholeFile |= link.peerIsComplete;
         }
     }
 
@@ -60,9 +60,9 @@ final class FreshChunks {
      * Handles a closed link. Unless a relay has reported the whole file, a dealing source marks the lost peer's chunks as
      * fresh again if no other relay has them.
      */
-    void lost(BulkPeer link) {
-        if (dealing && !hasCompleteCopy) {
-            link.offered(state.chunks.verified()).stream().forEach(this::add);
+    void onLinkClosed(BulkPeer link) {
+        if (dealing && !relayHasWholeFile) {
+            link.offered(state.chunks.verified()).stream().forEach(this::addIfFresh);
         }
     }
 
@@ -96,7 +96,7 @@ final class FreshChunks {
         }
         boolean behind = false;
         for (BulkPeer link : state.links.values()) {
-            if (link.mapReceived && !link.remote && !link.sharesLoad) {
+            if (link.haveMapReceived && !link.remote && !link.canExchangePulls) {
                 return;
             }
             behind |= state.load.lags(link) || (link.status.backlogged() && link.status.saturated());
@@ -107,34 +107,34 @@ final class FreshChunks {
     boolean dealsTo(BulkPeer link) {
         return dealing
                 && link.isPulling()
-                && link.serves()
+                && link.servesPulls()
                 && (!link.status.backlogged()
-                        || isWithinCap(surplusBytes * (state.links.size() - 1))
+                        || isWithinCopiesLimit(surplusBytes * (state.links.size() - 1))
                         || isOnlyRelay(link));
     }
 
     private boolean isOnlyRelay(BulkPeer link) {
-        return state.links.values().stream().noneMatch(other -> other.serves() && !other.peer.equals(link.peer));
+        return state.links.values().stream().noneMatch(other -> other.servesPulls() && !other.peer.equals(link.peer));
     }
 
     /** Returns the lowest fresh chunk that can be dealt to the peer, or -1. */
-    int next(BulkPeer link) {
+    int nextToDeal(BulkPeer link) {
         for (int index = fresh.nextSetBit(0); index >= 0; index = fresh.nextSetBit(index + 1)) {
-            if (link.status.pulled().has(index) && !link.peerHas.get(index) && !isPushed(index)) {
-                return link.downstream.maySend(state.header.chunkLength(index)) ? index : -1;
+            if (link.status.pulled().has(index) && !link.peerHas.get(index) && !isPushedSoon(index)) {
+                return link.downstream.hasCreditFor(state.header.chunkLength(index)) ? index : -1;
             }
         }
         return -1;
     }
 
     /** Whether a relay that still follows the plan is about to be sent the chunk. */
-    private boolean isPushed(int index) {
+    private boolean isPushedSoon(int index) {
         for (BulkPeer link : state.links.values()) {
             Downstream pushed = link.downstream;
-            if (pushed.pushes(index)
+            if (pushed.isInPushedStripes(index)
                     && isRelay(link)
                     && link.isUsable()
-                    && pushed.maySend(state.header.chunkLength(index))
+                    && pushed.hasCreditFor(state.header.chunkLength(index))
                     && index - pushed.firstToPush()
                             < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
                 return true;
@@ -143,11 +143,11 @@ final class FreshChunks {
         return false;
     }
 
-    void dealt(BulkPeer link, int bytes) {
+    void recordDealt(BulkPeer link, int bytes) {
         surplusBytes += link.status.backlogged() ? bytes : 0;
     }
 
-    void pulled(int bytes) {
+    void recordPulled(int bytes) {
         pulledBytes += bytes;
     }
 
@@ -158,15 +158,15 @@ final class FreshChunks {
      */
     boolean allowsPulls(BulkPeer link) {
         boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
-        return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCap(pulledBytes);
+        return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCopiesLimit(pulledBytes);
     }
 
     /** Whether a dealing source would decline pulls because it has reached {@code max-source-copies}. */
-    boolean isCapped() {
-        return dealing && !isWithinCap(pulledBytes);
+    boolean isAtCopiesLimit() {
+        return dealing && !isWithinCopiesLimit(pulledBytes);
     }
 
-    private boolean isWithinCap(long extraBytes) {
+    private boolean isWithinCopiesLimit(long extraBytes) {
         double copies = state.settings.sourceCopiesMax();
         return copies == 0 || extraBytes + state.header.chunkBytes() <= (copies - 1) * state.chunks.verifiedBytes();
     }

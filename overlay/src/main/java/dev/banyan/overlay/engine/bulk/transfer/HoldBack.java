@@ -25,11 +25,11 @@ final class HoldBack {
 
     void set(BitSet chunks) {
         mayHave = (BitSet) chunks.clone();
-        progressed();
+        restartTimeout();
     }
 
     /** Restarts the timeout after a page or chunk has arrived, or local data has been compared. */
-    void progressed() {
+    void restartTimeout() {
         progressNanos = state.nowNanos;
     }
 
@@ -47,7 +47,7 @@ final class HoldBack {
     }
 
     /** Whether the chunk may be on disk, and therefore must not be requested yet. */
-    boolean holds(int index) {
+    boolean isHeldBack(int index) {
         return mayHave.get(index);
     }
 

@@ -15,7 +15,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
     public static final int LINES_MAX = 5;
     public static final int CHARS_MAX = 400;
     /** The hook is running or queued. */
-    public static final HookRun UNDER_WAY = new HookRun(false, -1, List.of());
+    public static final HookRun IN_PROGRESS = new HookRun(false, -1, List.of());
 
     /** The exit code of a skipped hook. It is negative, so that older nodes report a failure without an exit code. */
     private static final int SKIPPED = -2;
@@ -46,7 +46,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
     }
 
     /** Whether the program has exited with code 0. */
-    public boolean worked() {
+    public boolean succeeded() {
         return over && exitCode == 0;
     }
 }

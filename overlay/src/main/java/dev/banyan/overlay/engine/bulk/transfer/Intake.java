@@ -28,14 +28,14 @@ final class Intake {
         }
         if (page < 0 || page >= state.header.pageCount() || bytes != state.header.pageBytes(page)) {
             String what = "page " + page + " of " + state.header.pageCount() + " with " + bytes + " bytes";
-            state.protocolError(link, what);
+            state.closeForProtocolError(link, what);
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
         if (state.recovering) {
             return drop(handle, TransferEffect.DropReason.NOT_WANTED);
         }
         link.peerPages.set(page);
-        state.active(link);
+        state.restartSilenceTimeout(link);
         if (state.pages.get(page)) {
             return drop(handle, TransferEffect.DropReason.DUPLICATE);
         }
@@ -45,20 +45,20 @@ final class Intake {
     }
 
     /** Handles a received chunk, and returns whether it is passed on for verification. */
-    boolean chunk(int linkNumber, int index, int bytes, int wireBytes, long handle) {
+    boolean acceptChunk(int linkNumber, int index, int bytes, int wireBytes, long handle) {
         BulkPeer link = state.links.get(linkNumber);
         if (link == null) {
             state.counters.strayBytes += bytes;
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
         }
-        Optional<String> violation = violation(link, index, bytes);
+        Optional<String> violation = protocolViolation(link, index, bytes);
         if (violation.isPresent()) {
-            state.protocolError(link, violation.get());
+            state.closeForProtocolError(link, violation.get());
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
-        link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
-        state.inbound.refund(link, bytes - wireBytes);
-        arrived(link, state.stripeOf(index));
+        link.usedCreditBytes += link.pulls.recordArrival(index, state.nowNanos) ? 0 : bytes;
+        state.inboundAllowance.refund(link, bytes - wireBytes);
+        recordIfPushed(link, state.stripeOf(index));
         link.peerHas.set(index);
         link.unreported.clear(index);
         link.downstream.remove(index);
@@ -72,7 +72,7 @@ final class Intake {
             state.counters.strayBytes += bytes;
             return drop(handle, TransferEffect.DropReason.NOT_WANTED);
         }
-        state.refetch.remove(index);
+        state.chunksToRetry.remove(index);
         repairs.arrived(index, linkNumber);
         state.puller.received(index);
         state.chunks.received(index, linkNumber);
@@ -80,14 +80,14 @@ final class Intake {
         return true;
     }
 
-    private void arrived(BulkPeer link, int stripe) {
+    private void recordIfPushed(BulkPeer link, int stripe) {
         if (state.upstreams[stripe] == link) {
-            state.arrived(stripe);
-            link.pushedNanos = state.nowNanos;
+            state.recordUpstreamArrival(stripe);
+            link.lastPushArrivalNanos = state.nowNanos;
         }
     }
 
-    private Optional<String> violation(BulkPeer link, int index, int bytes) {
+    private Optional<String> protocolViolation(BulkPeer link, int index, int bytes) {
         if (index < 0 || index >= state.header.chunkCount()) {
             return Optional.of("it sent chunk " + index + " of " + state.header.chunkCount());
         }
@@ -112,9 +112,9 @@ final class Intake {
      *     wrong; otherwise empty
      */
     Optional<String> rejected(int index) {
-        int from = state.chunks.rejected(index);
+        int from = state.chunks.markRejected(index);
         state.counters.rejectedChunks++;
-        state.refetch.put(index, from);
+        state.chunksToRetry.put(index, from);
         BulkPeer link = state.links.get(from);
         int times = failureCounts.merge(index, 1, Integer::sum);
         if (times >= CHUNK_FAILURES_FACTOR * state.settings.badChunkLimit()) {
@@ -123,7 +123,7 @@ final class Intake {
                     + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
         }
         if (link != null) {
-            blame(link, index);
+            recordBadChunk(link, index);
         }
         return Optional.empty();
     }
@@ -133,11 +133,11 @@ final class Intake {
         failureCounts.remove(index);
     }
 
-    private void blame(BulkPeer link, int index) {
+    private void recordBadChunk(BulkPeer link, int index) {
         link.corrupt.set(index);
         link.badChunks++;
         if (link.badChunks >= state.settings.badChunkLimit()) {
-            state.close(
+            state.closeLink(
                     link,
                     TransferEffect.CloseCause.BAD_CHUNKS,
                     link.peer + " sent " + link.badChunks + " chunks with a wrong digest");

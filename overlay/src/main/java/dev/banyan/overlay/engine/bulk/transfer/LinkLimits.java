@@ -24,7 +24,7 @@ final class LinkLimits {
     private LinkLimits() {}
 
     /** Whether there is room for another link. The first link to a planned parent is always admitted. */
-    static boolean admit(TransferState state, BulkPeer link) {
+    static boolean admits(TransferState state, BulkPeer link) {
         PeerClass own = classOf(link);
         long count = state.links.values().stream()
                 .filter(other -> classOf(other) == own)

@@ -10,7 +10,7 @@ final class LinkLoad {
      * A link that takes this many times longer for a chunk than another link is limited by its own path, not by the
      * uplink that both share.
      */
-    private static final int MUCH_SLOWER = 3;
+    private static final int MUCH_SLOWER_FACTOR = 3;
 
     private static final int BURST_COUNT_MAX = 8;
 
@@ -20,10 +20,10 @@ final class LinkLoad {
     /** The moving average of the number of chunks sent per period. */
     double chunksPerPeriod;
 
-    int sentCount;
+    int sentInPeriod;
 
     /** One bit per period, set if the link's chunks were waiting for the network. Bit 0 is the current period. */
-    int limitedHistory;
+    int pathLimitedHistory;
 
     /** One bit per period, set if the peer reported that it is backlogged. Bit 0 is the period that ended last. */
     int backloggedHistory;
@@ -35,10 +35,10 @@ final class LinkLoad {
     int peerChunkCount;
 
     /** Whether the peer had far fewer chunks than the other peers at the end of the last period; see {@link Stragglers}. */
-    boolean peerTrails;
+    boolean peerIsStraggler;
 
     /** When the link began to send its current chunk or, if it is idle, finished its last chunk. */
-    long sinceNanos;
+    long lastActivityNanos;
 
     /** The moving average of the time that the link takes to send a chunk. */
     private long chunkNanos;
@@ -52,43 +52,43 @@ final class LinkLoad {
 
     /** Records that an idle link begins to send a chunk. */
     void resumed(long nowNanos) {
-        burstCount = nowNanos - sinceNanos > chunkNanos ? 0 : burstCount;
-        sinceNanos = nowNanos;
+        burstCount = nowNanos - lastActivityNanos > chunkNanos ? 0 : burstCount;
+        lastActivityNanos = nowNanos;
     }
 
     void sent(long nowNanos) {
         burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
-        sentCount++;
-        chunkNanos = (chunkNanos + nowNanos - sinceNanos) / 2;
-        sinceNanos = nowNanos;
+        sentInPeriod++;
+        chunkNanos = (chunkNanos + nowNanos - lastActivityNanos) / 2;
+        lastActivityNanos = nowNanos;
     }
 
     void endPeriod() {
-        chunksPerPeriod = (chunksPerPeriod + sentCount) / 2;
-        sentCount = 0;
-        limitedHistory <<= 1;
+        chunksPerPeriod = (chunksPerPeriod + sentInPeriod) / 2;
+        sentInPeriod = 0;
+        pathLimitedHistory <<= 1;
     }
 
     /** Returns the approximate number of chunks that the link sends in one period. */
-    int recentCount() {
-        return Math.max(sentCount, (int) chunksPerPeriod);
+    int recentChunksPerPeriod() {
+        return Math.max(sentInPeriod, (int) chunksPerPeriod);
     }
 
     /** Whether chunks waited for the network in at least {@code periods} of the latest {@code periods + 1} periods. */
     boolean wasPathLimited(int periods) {
-        return Integer.bitCount(limitedHistory & ((2 << periods) - 1)) >= periods;
+        return Integer.bitCount(pathLimitedHistory & ((2 << periods) - 1)) >= periods;
     }
 
     /**
      * Whether this link should pause to leave the uplink to another link, which is busy. The pause is {@code weight}
      * times the duration of this link's last burst, and {@link #BURST_NANOS_MAX} caps that duration. This link does not
-     * pause if the busy link takes more than {@link #MUCH_SLOWER} times as long for a chunk.
+     * pause if the busy link takes more than {@link #MUCH_SLOWER_FACTOR} times as long for a chunk.
      *
      * @param weight the intended ratio of the busy link's share of the uplink to this link's share; 0 for no pause
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
-        return nowNanos - sinceNanos
+        return nowNanos - lastActivityNanos
                         < Math.min(weight * chunkNanos * burstCount, weight * Math.max(BURST_NANOS_MAX, chunkNanos))
-                && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
+                && Math.max(busy.chunkNanos, nowNanos - busy.lastActivityNanos) <= MUCH_SLOWER_FACTOR * chunkNanos;
     }
 }

@@ -15,10 +15,10 @@ final class LocalCopy {
     private final EndGame endGame;
     private final HoldBack holdBack;
     private final PureRelay relay;
-    private final PageMaker pageMaker;
+    private final PageScheduler pageMaker;
     private final ProgressNotifier notifier;
     private MemberState memberState;
-    private boolean finishing;
+    private boolean committing;
 
     LocalCopy(
             TransferState state,
@@ -27,7 +27,7 @@ final class LocalCopy {
             EndGame endGame,
             HoldBack holdBack,
             PureRelay relay,
-            PageMaker pageMaker,
+            PageScheduler pageMaker,
             ProgressNotifier notifier) {
         this.state = state;
         this.intake = intake;
@@ -54,14 +54,14 @@ final class LocalCopy {
             return;
         }
         resume(storedChunks, pages);
-        holdBack.progressed();
-        state.chunks.verified().stream().forEach(index -> pusher.verified(index, NO_LINK));
+        holdBack.restartTimeout();
+        state.chunks.verified().stream().forEach(index -> pusher.queueVerified(index, NO_LINK));
         endRecovery();
     }
 
     private void resume(Bitmap storedChunks, Bitmap pages) {
         TransferHeader header = state.header;
-        if (!header.allowsBitmaps(storedChunks, pages)) {
+        if (!header.allowsBitmapSizes(storedChunks, pages)) {
             throw new IllegalArgumentException("resume of " + header.id() + " with bitmaps of the wrong size");
         }
         BitSet stored = storedChunks.toBitSet();
@@ -75,11 +75,11 @@ final class LocalCopy {
     /** Ends recovery, and sends the have-map on the links that opened during it. */
     private void endRecovery() {
         state.recovering = false;
-        state.links.values().forEach(state::sendMap);
+        state.links.values().forEach(state::sendHaveMap);
     }
 
     /** Keeps peers from sending these chunks, which may already be on disk; see {@link HoldBack}. */
-    void mayHave(Bitmap chunks) {
+    void holdBackChunks(Bitmap chunks) {
         if (!state.over && !state.pureRelay) {
             holdBack.set(chunks.toBitSet());
         }
@@ -90,7 +90,7 @@ final class LocalCopy {
         if (state.over || state.pureRelay) {
             return;
         }
-        holdBack.progressed();
+        holdBack.restartTimeout();
         BitSet found = chunks.toBitSet();
         found.and(state.chunks.lacking());
         if (found.stream().anyMatch(index -> !state.pages.get(state.header.pageOf(index)))) {
@@ -100,9 +100,9 @@ final class LocalCopy {
         found.stream().forEach(index -> {
             intake.verified(index);
             state.chunks.cancelRequest(index);
-            pusher.verified(index, NO_LINK);
+            pusher.queueVerified(index, NO_LINK);
         });
-        state.puller.reconsider();
+        state.puller.recomputeWanted();
         ProgressNotifier.flushToUpstreams(state);
     }
 
@@ -112,14 +112,14 @@ final class LocalCopy {
         if (!state.over) {
             intake.verified(index);
             int from = state.chunks.verified(index);
-            pusher.verified(index, from);
+            pusher.queueVerified(index, from);
             endGame.verified(index);
         }
     }
 
     void rejected(int index) {
         if (!state.over) {
-            intake.rejected(index).ifPresent(this::lose);
+            intake.rejected(index).ifPresent(this::abandon);
         }
     }
 
@@ -128,39 +128,39 @@ final class LocalCopy {
         if (state.over || state.pureRelay) {
             return;
         }
-        if (!state.chunks.isUnstored(index)) {
+        if (!state.chunks.awaitsStoring(index)) {
             throw new IllegalStateException("chunk " + index + " was stored unexpectedly");
         }
         state.chunks.stored(index);
     }
 
     /** Source only: records a computed digest page, and makes its chunks available to the peers. */
-    void pageMade(int page) {
+    void pageComputed(int page) {
         if (state.over) {
             return;
         }
-        if (!pageMaker.made(page)) {
+        if (!pageMaker.recordComputed(page)) {
             throw new IllegalStateException("page " + page + " of " + state.header.id() + " was not requested");
         }
         state.pages.set(page);
-        int first = state.header.firstChunk(page);
+        int first = state.header.firstChunkOfPage(page);
         BitSet chunks = new BitSet();
-        chunks.set(first, first + state.header.pageChunks(page));
+        chunks.set(first, first + state.header.chunkCountOfPage(page));
         state.chunks.addStored(chunks);
-        chunks.stream().forEach(index -> pusher.verified(index, NO_LINK));
+        chunks.stream().forEach(index -> pusher.queueVerified(index, NO_LINK));
     }
 
     // ---- completion and failure
 
-    void finishIfComplete() {
-        if (!state.isSource && !finishing && state.header.kind().sendsChunks() && state.isComplete()) {
-            finishing = true;
+    void commitIfComplete() {
+        if (!state.isSource && !committing && state.header.kind().sendsChunks() && state.isComplete()) {
+            committing = true;
             state.emit(new TransferEffect.Finish());
         }
     }
 
     /** Records the result of the commit, unless this node's result is already final. */
-    void ended(MemberState result) {
+    void recordResult(MemberState result) {
         if (!memberState.isFinal()) {
             setMemberState(result);
         }
@@ -168,7 +168,7 @@ final class LocalCopy {
 
     private void setMemberState(MemberState next) {
         memberState = next;
-        notifier.progressEnded();
+        notifier.discardPendingProgress();
         state.emit(new TransferEffect.Progressed(next));
     }
 
@@ -176,11 +176,11 @@ final class LocalCopy {
      * Handles a file that cannot be read or written. A recipient becomes a {@link PureRelay}, and a source ends the
      * transfer.
      */
-    void unusable(String reason) {
+    void onFileUnusable(String reason) {
         if (state.isSource) {
             failSource(reason);
         } else {
-            lose(reason);
+            abandon(reason);
         }
     }
 
@@ -188,7 +188,7 @@ final class LocalCopy {
      * Abandons the local copy, and makes this node a pure relay. On the source, which has nothing to relay without the
      * file, the transfer fails instead.
      */
-    void lose(String reason) {
+    void abandon(String reason) {
         if (state.isSource) {
             failSource(reason);
         }
@@ -219,7 +219,7 @@ final class LocalCopy {
             return;
         }
         for (BulkPeer link : state.links.values()) {
-            state.close(link, TransferEffect.CloseCause.TRANSFER_OVER, reason);
+            state.closeLink(link, TransferEffect.CloseCause.TRANSFER_OVER, reason);
         }
         state.over = true;
         holdBack.set(new BitSet());

@@ -51,7 +51,7 @@ public sealed interface MemberState {
             this(hook, Optional.empty(), Optional.empty());
         }
 
-        public Verified with(SavedBytes savings) {
+        public Verified withSavings(SavedBytes savings) {
             return new Verified(hook, lackingBytes, Optional.of(savings));
         }
 
@@ -64,7 +64,7 @@ public sealed interface MemberState {
     /** Final: the member will not have the file. */
     record Failed(String reason) implements MemberState {
         public Failed {
-            reason = UntrustedText.reason(reason);
+            reason = UntrustedText.sanitiseReason(reason);
         }
 
         @Override

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Spreads a stripe over several links if packet loss keeps a single connection from using the available bandwidth.
  *
  * <p>The parent, which sends the stripe, detects the loss. The child opens the additional links and splits each of its
- * stripes into {@link #COUNT} smaller ones. That needs no new plan, because {@link BulkFrame.Upstream} states the
+ * stripes into {@link #LINKS_PER_PEER} smaller ones. That needs no new plan, because {@link BulkFrame.Upstream} states the
  * stripe count.
  */
 public final class ParallelLinks {
     /** The number of links to one peer, including the first. */
-    public static final int COUNT = 4;
+    public static final int LINKS_PER_PEER = 4;
 
     /** The maximum number of peers with parallel links, in each direction. */
     private static final int PEERS_MAX = 4;
@@ -31,28 +31,30 @@ public final class ParallelLinks {
     private final TransferState state;
     private final Set<NodeId> lossyChildren = new TreeSet<>();
     private final Set<NodeId> lossyParents = new TreeSet<>();
-    private List<Optional<NodeId>> plan = List.of();
+    private List<Optional<NodeId>> plannedParents = List.of();
 
     ParallelLinks(TransferState state) {
         this.state = state;
     }
 
     /** Records that packet loss limits the link. Loss is reported to at most {@link #PEERS_MAX} peers. */
-    void lossLimited(BulkPeer link) {
+    void recordLossLimit(BulkPeer link) {
         if (lossyChildren.size() < PEERS_MAX) {
             lossyChildren.add(link.peer);
         }
         link.lossy = lossyChildren.contains(link.peer);
     }
 
-    void planned(List<Optional<NodeId>> parents) {
-        plan = parents;
+    void setPlannedParents(List<Optional<NodeId>> parents) {
+        plannedParents = parents;
     }
 
     /** Returns the parent of each stripe. If the stripes are split, the list has an entry for each smaller stripe. */
     List<Optional<NodeId>> parents() {
-        int copies = lossyParents.isEmpty() || plan.size() > STRIPES_MAX ? 1 : COUNT;
-        return Collections.nCopies(copies, plan).stream().flatMap(List::stream).toList();
+        int copies = lossyParents.isEmpty() || plannedParents.size() > STRIPES_MAX ? 1 : LINKS_PER_PEER;
+        return Collections.nCopies(copies, plannedParents).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     /**
@@ -65,9 +67,9 @@ public final class ParallelLinks {
         for (BulkPeer link : state.links.values()) {
             boolean isNew = link.status.lossy()
                     && lossyParents.size() < PEERS_MAX
-                    && plan.size() <= STRIPES_MAX
+                    && plannedParents.size() <= STRIPES_MAX
                     && link.peer.isDialable()
-                    && plan.contains(Optional.of(link.peer))
+                    && plannedParents.contains(Optional.of(link.peer))
                     && lossyParents.add(link.peer);
             if (isNew && usableLinks(link.peer).size() == 1) {
                 state.emit(new TransferEffect.ParallelLinksWanted(link.peer));
@@ -83,7 +85,7 @@ public final class ParallelLinks {
     @Nullable
     BulkPeer linkOf(int stripe, NodeId parent) {
         List<BulkPeer> links = lossyParents.contains(parent) ? usableLinks(parent) : List.of();
-        return links.size() < COUNT ? null : links.get(stripe / plan.size());
+        return links.size() < LINKS_PER_PEER ? null : links.get(stripe / plannedParents.size());
     }
 
     private List<BulkPeer> usableLinks(NodeId peer) {

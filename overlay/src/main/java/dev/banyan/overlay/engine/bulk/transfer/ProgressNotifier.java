@@ -23,7 +23,7 @@ final class ProgressNotifier {
      * A pulling peer that already has all the reported chunks uses the report only to estimate their rarity. Such
      * reports are sent only once in this many intervals, unless the peer pushes stripes to this node.
      */
-    private static final int LAZY_INTERVALS = 8;
+    private static final int NON_URGENT_INTERVALS = 8;
 
     private final TransferState state;
     private long lastFlushNanos;
@@ -46,7 +46,7 @@ final class ProgressNotifier {
         lastFlushNanos = state.nowNanos;
         flushCount++;
         for (BulkPeer link : state.links.values()) {
-            if (isDue(link) && (flushCount % LAZY_INTERVALS == 0 || isUrgent(link))) {
+            if (hasChunksToReport(link) && (flushCount % NON_URGENT_INTERVALS == 0 || isUrgent(link))) {
                 flush(state, link);
             }
         }
@@ -60,7 +60,7 @@ final class ProgressNotifier {
      * Discards the progress that has not been reported yet. Called when this node reports its final result,
      * because a later progress report would override that result.
      */
-    void progressEnded() {
+    void discardPendingProgress() {
         reportedBytes = state.chunks.verifiedBytes();
     }
 
@@ -73,7 +73,7 @@ final class ProgressNotifier {
             return true;
         }
         for (BulkPeer link : state.links.values()) {
-            if (isDue(link)) {
+            if (hasChunksToReport(link)) {
                 return true;
             }
         }
@@ -87,8 +87,8 @@ final class ProgressNotifier {
 
     /** Reports to one peer at once. Returns false if there were too many ranges to report all of them. */
     static boolean flush(TransferState state, BulkPeer link) {
-        BitSet due = due(state, link);
-        if (link.sharesLoad
+        BitSet due = chunksToReport(state, link);
+        if (link.canExchangePulls
                 && (link.isPulling() || !state.puller.stripes().isEmpty())
                 && !state.pureRelay
                 && !due.isEmpty()
@@ -113,9 +113,9 @@ final class ProgressNotifier {
      * the {@link TransferCore} handles, and may have to exclude thousands of pushed chunks, so it uses only bulk set
      * operations.
      */
-    private static BitSet due(TransferState state, BulkPeer link) {
+    private static BitSet chunksToReport(TransferState state, BulkPeer link) {
         // A peer whose link lags is about to pull, and must also know the available chunks of the pushed stripes.
-        if (link.unreported.isEmpty() || !link.downstream.isOn() || link.sentStatus.lagging()) {
+        if (link.unreported.isEmpty() || !link.downstream.isPushing() || link.sentStatus.lagging()) {
             return link.unreported;
         }
         BitSet due = new BitSet();
@@ -150,7 +150,7 @@ final class ProgressNotifier {
         return !useful.isEmpty();
     }
 
-    private boolean isDue(BulkPeer link) {
-        return !link.unreported.isEmpty() && !due(state, link).isEmpty();
+    private boolean hasChunksToReport(BulkPeer link) {
+        return !link.unreported.isEmpty() && !chunksToReport(state, link).isEmpty();
     }
 }

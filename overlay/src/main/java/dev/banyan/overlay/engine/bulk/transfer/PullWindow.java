@@ -14,7 +14,7 @@ final class PullWindow {
     private static final int INITIAL_SIZE = 2;
 
     /** The window does not grow for this long after a decline. */
-    private static final long HOLD_NANOS = 1_000_000_000;
+    private static final long GROWTH_PAUSE_NANOS = 1_000_000_000;
 
     /** Maps each outstanding chunk to the time at which it was pulled, oldest first. */
     final Map<Integer, Long> outstanding = new LinkedHashMap<>();
@@ -24,25 +24,25 @@ final class PullWindow {
 
     private int size = INITIAL_SIZE;
     private int pushedCount;
-    private long pushedUntilNanos = Long.MIN_VALUE;
+    private long pushPeriodEndNanos = Long.MIN_VALUE;
     private long mayGrowFromNanos = Long.MIN_VALUE;
 
-    int room() {
+    int freeSlots() {
         return size - outstanding.size();
     }
 
     /** When the oldest outstanding chunk was pulled; {@link Long#MAX_VALUE} if there is none. */
-    long oldestNanos() {
+    long oldestPullNanos() {
         return outstanding.isEmpty()
                 ? Long.MAX_VALUE
                 : outstanding.values().iterator().next();
     }
 
     /** Records the arrival of a chunk, and returns whether it was pulled. */
-    boolean delivered(int index, long nowNanos) {
+    boolean recordArrival(int index, long nowNanos) {
         Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
         if (sinceNanos == null) {
-            pushed(nowNanos);
+            recordPush(nowNanos);
             return false;
         }
         latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
@@ -54,16 +54,16 @@ final class PullWindow {
 
     /**
      * Records a chunk that the peer sent without a pull. While no pull is outstanding and none has been delivered yet,
-     * the window is set to the number of such chunks that arrive within a period of {@link SpareCapacity#QUEUE_NANOS}.
+     * the window is set to the number of such chunks that arrive within a period of {@link LowPrioritySender#PULL_WAIT_NANOS}.
      * Pulls then begin at the rate that the link has already reached, and need not ramp up on a path with a long round
      * trip.
      */
-    private void pushed(long nowNanos) {
+    private void recordPush(long nowNanos) {
         if (latencyNanos == 0 && outstanding.isEmpty()) {
-            if (nowNanos >= pushedUntilNanos) {
+            if (nowNanos >= pushPeriodEndNanos) {
                 size = Math.max(INITIAL_SIZE, pushedCount);
                 pushedCount = 0;
-                pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
+                pushPeriodEndNanos = nowNanos + LowPrioritySender.PULL_WAIT_NANOS;
             }
             pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
             size = Math.max(size, pushedCount);
@@ -71,12 +71,12 @@ final class PullWindow {
     }
 
     /** Records a decline, and returns whether the chunk was outstanding. */
-    boolean declined(int index, long nowNanos) {
+    boolean recordDecline(int index, long nowNanos) {
         if (outstanding.remove(index) == null) {
             return false;
         }
         size = Math.max(1, Math.min(size - 1, outstanding.size() + 1));
-        mayGrowFromNanos = nowNanos + HOLD_NANOS;
+        mayGrowFromNanos = nowNanos + GROWTH_PAUSE_NANOS;
         return true;
     }
 }

@@ -32,7 +32,7 @@ final class PulledStripes {
     private final TransferState state;
     private StripeSet stripes = StripeSet.NONE;
     private long progressNanos;
-    private long resumesNanos = Long.MIN_VALUE;
+    private long pauseEndsNanos = Long.MIN_VALUE;
     private long pauseNanos;
     private boolean hasPulled;
 
@@ -52,7 +52,7 @@ final class PulledStripes {
     void received(int index) {
         if (stripes.has(index)) {
             progressNanos = state.nowNanos;
-            pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
+            pauseNanos = state.nowNanos - pauseNanos > pauseEndsNanos ? 0 : pauseNanos;
         }
     }
 
@@ -64,10 +64,10 @@ final class PulledStripes {
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {
-            stalled();
+            handleStall();
         }
-        boolean mayPull = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
-        long chosen = mayPull && (!stripes.isEmpty() || anyPeerLagsOrPulls()) ? choose() : 0;
+        boolean mayPull = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= pauseEndsNanos;
+        long chosen = mayPull && (!stripes.isEmpty() || anyPeerLagsOrPulls()) ? chooseStripeMask() : 0;
         if (chosen == stripes.stripes() && (chosen == 0 || stripes.count() == state.stripeCount())) {
             return false;
         }
@@ -75,24 +75,24 @@ final class PulledStripes {
         progressNanos = state.nowNanos;
         if (!hasPulled) {
             hasPulled = true;
-            state.emit(new TransferEffect.PeersWanted());
+            state.emit(new TransferEffect.PullPeersWanted());
         }
         return true;
     }
 
-    private void stalled() {
+    private void handleStall() {
         BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
         boolean chunksExist = state.header.kind().isCompleteAtStart();
         for (BulkPeer link : state.links.values()) {
-            chunksExist |= link.offersOf(lacking) > 0;
-            if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
-                state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
+            chunksExist |= link.offeredCount(lacking) > 0;
+            if (link.pulls.oldestPullNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
+                state.closeLink(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
             }
         }
         // Lengthen the pause only if the source or a peer has chunks that this node lacks. Otherwise the pulls are not
         // at fault: the source is still waiting for the content, which it reads from a pipe or downloads.
         pauseNanos = PAUSE.nextNanos(chunksExist ? pauseNanos : 0);
-        resumesNanos = state.nowNanos + pauseNanos;
+        pauseEndsNanos = state.nowNanos + pauseNanos;
     }
 
     private boolean anyPeerLagsOrPulls() {
@@ -104,13 +104,13 @@ final class PulledStripes {
         return false;
     }
 
-    private long choose() {
+    private long chooseStripeMask() {
         long chosen = 0;
         boolean sourceDeals = false;
         boolean hasPeers = false;
         for (BulkPeer link : state.links.values()) {
             sourceDeals |= link.toSource && link.isPulling();
-            hasPeers |= !link.toSource && link.sharesLoad;
+            hasPeers |= !link.toSource && link.canExchangePulls;
         }
         for (int stripe = 0; stripe < state.plannedParents.size(); stripe++) {
             BulkPeer upstream = state.upstreams[stripe];
@@ -119,7 +119,7 @@ final class PulledStripes {
                     || (upstream != null
                             && (upstream.status.lagging()
                                     || upstream.status.pulled().has(stripe)));
-            if (wanted && hasPeers && !needsParent(stripe, sourceDeals)) {
+            if (wanted && hasPeers && !mustStayPushed(stripe, sourceDeals)) {
                 chosen |= 1L << stripe;
             }
         }
@@ -127,12 +127,12 @@ final class PulledStripes {
     }
 
     /** Whether the stripe must stay pushed, because this node cannot pull it from its planned parent. */
-    private boolean needsParent(int stripe, boolean sourceDeals) {
+    private boolean mustStayPushed(int stripe, boolean sourceDeals) {
         NodeId parent = state.plannedParents.get(stripe).orElse(null);
         for (BulkPeer link : state.links.values()) {
             boolean onlyPushes =
-                    !link.sharesLoad || link.pureRelay || (link.toSource && !(sourceDeals && state.relays));
-            if (onlyPushes && link.mapReceived && link.peer.equals(parent)) {
+                    !link.canExchangePulls || link.pureRelay || (link.toSource && !(sourceDeals && state.canRelay));
+            if (onlyPushes && link.haveMapReceived && link.peer.equals(parent)) {
                 return true;
             }
         }
@@ -143,7 +143,7 @@ final class PulledStripes {
         if (stripes.isEmpty() || state.lackingBytes(stripes) == 0) {
             return TreeProtocol.NEVER;
         }
-        long timeoutNanos = state.timeoutNanos(STALL_NANOS);
+        long timeoutNanos = state.silenceTimeoutNanos(STALL_NANOS);
         for (BulkPeer link : state.links.values()) {
             if (link.isUsable() && !link.pulls.outstanding.isEmpty()) {
                 return progressNanos + Math.max(timeoutNanos, OUTSTANDING_STALL_NANOS);

@@ -20,20 +20,20 @@ final class Puller {
      * The rarest chunks are chosen among about this many wanted chunks with the lowest indexes. This keeps the order of
      * arrival roughly sequential, which suits streaming readers and disks.
      */
-    private static final int CANDIDATES = 64;
+    private static final int CANDIDATE_CHUNKS = 64;
 
     /** Clients read a download while it arrives, so this many chunks, starting at the first one not received, have priority. */
-    private static final int READ_AHEAD = 4;
+    private static final int READ_AHEAD_CHUNKS = 4;
 
     /**
      * The minimum time after which a pull that is neither delivered nor declined counts as late. The timeout is twice
      * the latency of the peer that would take over the pull, if that is longer.
      */
-    private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
+    private static final long LATE_NANOS = LowPrioritySender.PULL_WAIT_NANOS + SendLoad.PERIOD_NANOS;
 
     /**
      * A chunk is pulled again from another peer only after this multiple of the timeout for a late pull ({@link #LATE_NANOS}).
-     * The factor does not apply if at most {@link #CANDIDATES} chunks are lacking, or if no other chunk remains to be
+     * The factor does not apply if at most {@link #CANDIDATE_CHUNKS} chunks are lacking, or if no other chunk remains to be
      * pulled.
      */
     private static final int STUCK_FACTOR = 16;
@@ -43,20 +43,20 @@ final class Puller {
 
     private final TransferState state;
     private final PulledStripes stripes;
-    private final SourceDemand source;
+    private final SourcePullPolicy source;
 
     /** The <em>wanted</em> chunks: the missing chunks of the pulled stripes that are not expected from any peer. */
     private BitSet wanted = new BitSet();
 
     /** The chunks that have been pulled a second time. */
-    private final BitSet repeated = new BitSet();
+    private final BitSet pulledTwice = new BitSet();
 
     private long periodEndsNanos = Long.MIN_VALUE;
 
     Puller(TransferState state) {
         this.state = state;
         this.stripes = new PulledStripes(state);
-        this.source = new SourceDemand(state);
+        this.source = new SourcePullPolicy(state);
     }
 
     StripeSet stripes() {
@@ -69,12 +69,12 @@ final class Puller {
 
     void chooseStripes(boolean needsPush) {
         if (stripes.update(needsPush)) {
-            reconsider();
+            recomputeWanted();
         }
     }
 
     /** Recomputes the wanted chunks after a change of the links or of the file's length. */
-    void reconsider() {
+    void recomputeWanted() {
         wanted = stripes().isEmpty() ? new BitSet() : state.ofStripes(state.chunks.missing(), stripes());
         for (BulkPeer link : state.links.values()) {
             if (link.isUsable()) {
@@ -91,9 +91,9 @@ final class Puller {
     }
 
     void declined(int index) {
-        if (repeated.get(index)) {
-            repeated.clear(index);
-            reconsider();
+        if (pulledTwice.get(index)) {
+            pulledTwice.clear(index);
+            recomputeWanted();
         } else if (stripes().has(index) && state.chunks.lacks(index)) {
             wanted.set(index);
         }
@@ -101,7 +101,7 @@ final class Puller {
 
     void update(Credit credit) {
         if (!isActive()) {
-            source.paused();
+            source.restartMeasurement();
             return;
         }
         boolean isNewPeriod = state.nowNanos >= periodEndsNanos;
@@ -109,11 +109,11 @@ final class Puller {
             periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
             source.endPeriod();
         }
-        boolean isNearEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
+        boolean isNearEnd = state.chunks.lackingCount() <= CANDIDATE_CHUNKS || wanted.isEmpty();
         List<BulkPeer> holders = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
-            if (link.serves()
-                    && link.pulls.room() > 0
+            if (link.servesPulls()
+                    && link.pulls.freeSlots() > 0
                     && (isNearEnd || isNewPeriod || link.peerHas.intersects(wanted))) {
                 holders.add(link);
             }
@@ -124,11 +124,12 @@ final class Puller {
         long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
         for (BulkPeer link : holders) {
             int room = (int)
-                    Math.min(Math.min(link.pulls.room(), linkCountMax - link.pulls.outstanding.size()), freeCount);
+                    Math.min(Math.min(link.pulls.freeSlots(), linkCountMax - link.pulls.outstanding.size()), freeCount);
             if (room <= 0) {
                 continue;
             }
-            BitSet offered = link.toSource ? source.select(link, pullableFrom(link)) : link.offered(pullableFrom(link));
+            BitSet offered =
+                    link.toSource ? source.selectPullable(link, pullableFrom(link)) : link.offered(pullableFrom(link));
             // Do not pull a chunk twice on one link. A chunk can be wanted although a pull for it is outstanding on
             // this link, because reconsider() ignores the pulls of a link that is suspected of having failed.
             link.pulls.outstanding.keySet().forEach(offered::clear);
@@ -159,14 +160,14 @@ final class Puller {
     }
 
     /**
-     * Returns up to {@code count} of the rarest offered chunks, except that those described at {@link #READ_AHEAD} take
+     * Returns up to {@code count} of the rarest offered chunks, except that those described at {@link #READ_AHEAD_CHUNKS} take
      * precedence. Members break ties differently, so that they have chunks to exchange.
      */
     private List<Integer> rarest(BitSet offered, int count) {
         if (count <= 0 || offered.isEmpty()) {
             return List.of();
         }
-        int[] candidates = new int[CANDIDATES + count];
+        int[] candidates = new int[CANDIDATE_CHUNKS + count];
         int found = 0;
         for (int index = offered.nextSetBit(0);
                 index >= 0 && found < candidates.length;
@@ -182,13 +183,13 @@ final class Puller {
         }
         if (found > count) {
             for (BulkPeer link : state.links.values()) {
-                long weight = !link.serves() ? 0 : link.status.saturated() ? 1 : 2;
+                long weight = !link.servesPulls() ? 0 : link.status.saturated() ? 1 : 2;
                 for (int i = 0; i < found; i++) {
                     keys[i] += link.peerHas.get(candidates[i]) ? weight << 48 : 0;
                 }
             }
             // Clients read from the start. With rarest-first alone, they would wait until the end for a common chunk.
-            int urgentEnd = state.header.isOpen() ? state.chunks.received().nextClearBit(0) + READ_AHEAD : 0;
+            int urgentEnd = state.header.isOpen() ? state.chunks.received().nextClearBit(0) + READ_AHEAD_CHUNKS : 0;
             for (int i = 0; i < found && candidates[i] < urgentEnd; i++) {
                 keys[i] = candidates[i];
             }
@@ -206,25 +207,25 @@ final class Puller {
      * Returns at most one chunk that {@code idle} has, and whose pull from another peer has been outstanding for {@code
      * factor} times the timeout ({@link #LATE_NANOS}). Skips chunks that are about to arrive or have already been
      * pulled twice. Returns none if {@code idle} has outstanding pulls itself, or if it is the source and {@link
-     * SourceDemand#isBehind} does not allow pulls from it.
+     * SourcePullPolicy#shouldPullFromSource} does not allow pulls from it.
      */
     private List<Integer> takeOverLatePull(BulkPeer idle, int factor) {
-        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.isBehind())) {
+        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.shouldPullFromSource())) {
             return List.of();
         }
         long beforeNanos = state.nowNanos - factor * Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
         for (BulkPeer link : state.links.values()) {
-            if (link.pulls.oldestNanos() > beforeNanos) {
+            if (link.pulls.oldestPullNanos() > beforeNanos) {
                 continue;
             }
             for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
                 int index = pull.getKey();
                 if (pull.getValue() <= beforeNanos
                         && !isAboutToArrive(link, pull.getValue(), idle)
-                        && !repeated.get(index)
+                        && !pulledTwice.get(index)
                         && state.chunks.lacks(index)
                         && idle.offers(index)) {
-                    repeated.set(index);
+                    pulledTwice.set(index);
                     return List.of(index);
                 }
             }

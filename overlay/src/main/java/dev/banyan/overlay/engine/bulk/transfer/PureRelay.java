@@ -21,17 +21,17 @@ final class PureRelay {
     void begin() {
         BitSet lacking = state.chunks.lacking();
         state.pureRelay = true;
-        state.chunks.fileLost();
-        state.refetch.clear();
+        state.chunks.discardStored();
+        state.chunksToRetry.clear();
         state.emit(new TransferEffect.AbandonFile());
         for (BulkPeer link : state.links.values()) {
             link.unreported.clear();
-            link.wanted.clear();
-            link.wanted.or(lacking);
+            link.wantedFromPeer.clear();
+            link.wantedFromPeer.or(lacking);
             link.downstream.retain(state.chunks.verified());
             state.send(link, new BulkFrame.PureRelay());
         }
-        wantWhatIsNeeded();
+        updateWantedChunks();
     }
 
     /**
@@ -40,13 +40,13 @@ final class PureRelay {
     void update() {
         if (state.pureRelay) {
             forgetRelayed();
-            wantWhatIsNeeded();
-            wantLinks();
+            updateWantedChunks();
+            requestLinksIfNeeded();
         }
     }
 
-    private void wantWhatIsNeeded() {
-        state.chunks.want(state.neededByReceivers(null));
+    private void updateWantedChunks() {
+        state.chunks.setWanted(state.neededByDownstreams(null));
         state.links.values().stream().filter(state::isUpstream).forEach(this::sendWantedChanges);
     }
 
@@ -58,23 +58,23 @@ final class PureRelay {
      */
     private void sendWantedChanges(BulkPeer upstream) {
         BitSet wanted = state.wantedFrom(upstream);
-        BitSet noLongerWanted = (BitSet) upstream.wanted.clone();
+        BitSet noLongerWanted = (BitSet) upstream.wantedFromPeer.clone();
         noLongerWanted.andNot(state.chunks.received());
         noLongerWanted.andNot(wanted);
         BitSet newlyWanted = (BitSet) wanted.clone();
-        newlyWanted.andNot(upstream.wanted);
-        upstream.wanted.clear();
-        upstream.wanted.or(wanted);
+        newlyWanted.andNot(upstream.wantedFromPeer);
+        upstream.wantedFromPeer.clear();
+        upstream.wantedFromPeer.or(wanted);
         upstream.unreported.andNot(newlyWanted);
         upstream.unreported.or(noLongerWanted);
-        ask(upstream, newlyWanted);
+        requestChunks(upstream, newlyWanted);
     }
 
     /** Requests those of the chunks that are in the upstream's stripes, and not yet requested or queued for a retry. */
-    private void ask(BulkPeer upstream, BitSet chunks) {
+    private void requestChunks(BulkPeer upstream, BitSet chunks) {
         List<Integer> asked = new ArrayList<>();
         for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
-            boolean isRequested = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
+            boolean isRequested = state.chunks.requests().containsKey(index) || state.chunksToRetry.containsKey(index);
             if (!isRequested && state.upstreams[state.stripeOf(index)] == upstream) {
                 asked.add(index);
             }
@@ -92,7 +92,7 @@ final class PureRelay {
      * Emits a request to open links when this node begins to lack chunks for its downstream peers. This node may have
      * closed its links to upstreams, or may never have needed any.
      */
-    private void wantLinks() {
+    private void requestLinksIfNeeded() {
         boolean lackedChunks = lacksChunks;
         lacksChunks = state.chunks.lacksAny();
         if (lacksChunks && !lackedChunks) {
@@ -104,12 +104,12 @@ final class PureRelay {
         BitSet held = state.chunks.verified();
         List<Integer> relayed = new ArrayList<>();
         for (int index = held.nextSetBit(0); index >= 0; index = held.nextSetBit(index + 1)) {
-            if (!state.isOwed(index)) {
+            if (!state.isAwaitedByPeer(index)) {
                 relayed.add(index);
             }
         }
         for (int index : relayed) {
-            state.chunks.forgotten(index);
+            state.chunks.forget(index);
             state.emit(new TransferEffect.Forget(index));
         }
     }

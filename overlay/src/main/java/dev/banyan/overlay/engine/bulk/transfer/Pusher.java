@@ -7,11 +7,11 @@ package dev.banyan.overlay.engine.bulk.transfer;
  */
 final class Pusher {
     private final TransferState state;
-    private final EvenStripes even;
+    private final EvenStripes pacer;
 
     Pusher(TransferState state) {
         this.state = state;
-        this.even = new EvenStripes(state);
+        this.pacer = new EvenStripes(state);
     }
 
     /** Sends as many chunks on each link as the limits allow. */
@@ -19,23 +19,23 @@ final class Pusher {
         if (!state.header.kind().sendsChunks()) {
             return;
         }
-        even.update();
+        pacer.update();
         int limit;
         do {
-            limit = even.limit();
+            limit = pacer.pushLimit();
             for (BulkPeer link : state.links.values()) {
-                if (!state.outbound.appliesTo(link)) {
-                    pump(link);
+                if (!state.outboundAllowance.appliesTo(link)) {
+                    sendQueued(link);
                 }
             }
-            state.outbound.linksInTurn().forEach(this::pump);
-            even.update();
-        } while (even.limit() > limit);
+            state.outboundAllowance.linksInServiceOrder().forEach(this::sendQueued);
+            pacer.update();
+        } while (pacer.pushLimit() > limit);
         long waitingBytes = 0;
-        for (BulkPeer link : state.outbound.linksInTurn()) {
+        for (BulkPeer link : state.outboundAllowance.linksInServiceOrder()) {
             waitingBytes += sendableBytes(link.downstream);
         }
-        state.outbound.need(waitingBytes);
+        state.outboundAllowance.requestSlotFor(waitingBytes);
     }
 
     private long sendableBytes(Downstream downstream) {
@@ -52,14 +52,14 @@ final class Pusher {
      * @param from the number of the link that delivered the chunk; an unused link number if the chunk was not received
      *     from a peer
      */
-    void verified(int index, int from) {
+    void queueVerified(int index, int from) {
         BulkPeer sender = state.links.get(from);
         if (state.isSource || (sender != null && sender.toSource)) {
-            state.fresh.add(index);
+            state.fresh.addIfFresh(index);
         }
         for (BulkPeer link : state.links.values()) {
-            if (link.mapReceived && !link.peerHas.get(index)) {
-                link.downstream.add(index);
+            if (link.haveMapReceived && !link.peerHas.get(index)) {
+                link.downstream.enqueue(index);
             }
             if (!state.pureRelay && link.number != from) {
                 link.unreported.set(index);
@@ -68,13 +68,13 @@ final class Pusher {
     }
 
     long nextWakeNanos() {
-        return even.nextWakeNanos();
+        return pacer.nextWakeNanos();
     }
 
-    private void pump(BulkPeer link) {
+    private void sendQueued(BulkPeer link) {
         Downstream downstream = link.downstream;
-        while (link.mapReceived && state.load.hasRoom(link)) {
-            int index = downstream.next(even.limit());
+        while (link.haveMapReceived && state.load.hasRoom(link)) {
+            int index = downstream.nextToSend(pacer.pushLimit());
             if (index < 0) {
                 return;
             }
@@ -82,7 +82,7 @@ final class Pusher {
             int page = state.header.pageOf(index);
             state.sendPages(link, page, Math.min(page + state.pagesAhead(), state.header.pageCount()));
             int bytes = state.header.chunkLength(index);
-            if (!downstream.maySend(bytes) || !state.outbound.spend(link, bytes)) {
+            if (!downstream.hasCreditFor(bytes) || !state.outboundAllowance.trySpend(link, bytes)) {
                 return;
             }
             state.sendChunk(link, index);

@@ -12,16 +12,16 @@ final class ReadBacklog {
     private static final long SLOW_BATCH_NANOS = 50_000_000;
 
     private long batchBeganNanos = TreeProtocol.NEVER;
-    private long endsNanos = Long.MIN_VALUE;
+    private long silenceExcusedUntilNanos = Long.MIN_VALUE;
 
-    void batchInput(long nowNanos) {
+    void recordBatchInput(long nowNanos) {
         batchBeganNanos = Math.min(batchBeganNanos, nowNanos);
     }
 
     /** Ends the current batch, if there is one. */
     void batchEnded(long nowNanos) {
         if (batchBeganNanos <= nowNanos - SLOW_BATCH_NANOS) {
-            endsNanos = nowNanos + SLOW_BATCH_NANOS;
+            silenceExcusedUntilNanos = nowNanos + SLOW_BATCH_NANOS;
         }
         batchBeganNanos = TreeProtocol.NEVER;
     }
@@ -29,7 +29,7 @@ final class ReadBacklog {
     /**
      * Returns the time until which silence is no evidence against a peer; {@link Long#MIN_VALUE} before any slow batch.
      */
-    long endsNanos() {
-        return endsNanos;
+    long silenceExcusedUntilNanos() {
+        return silenceExcusedUntilNanos;
     }
 }

@@ -22,8 +22,8 @@ public record RecipientSet(List<String> names) {
     /** Every member, including those that join later. */
     public static final RecipientSet ALL = new RecipientSet(List.of());
 
-    private static final String SELECTION = "selected=";
-    private static final Pattern SELECTION_SIZE = Pattern.compile(SELECTION + "(\\d{1,9}):.*", Pattern.DOTALL);
+    private static final String MARKER_PREFIX = "selected=";
+    private static final Pattern SELECTION_SIZE = Pattern.compile(MARKER_PREFIX + "(\\d{1,9}):.*", Pattern.DOTALL);
     private static final int SELECTOR_CHARS_MAX = 200;
 
     public RecipientSet {
@@ -42,13 +42,13 @@ public record RecipientSet(List<String> names) {
                 .filter(c -> !Character.isISOControl(c))
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
-        return new RecipientSet(members).plus(SELECTION + members.size() + ":" + text);
+        return new RecipientSet(members).plus(MARKER_PREFIX + members.size() + ":" + text);
     }
 
     private Optional<String> selectionMarker() {
-        int index = Collections.binarySearch(names, SELECTION);
+        int index = Collections.binarySearch(names, MARKER_PREFIX);
         int next = index < 0 ? -index - 1 : index;
-        return next < names.size() && names.get(next).startsWith(SELECTION)
+        return next < names.size() && names.get(next).startsWith(MARKER_PREFIX)
                 ? Optional.of(names.get(next))
                 : Optional.empty();
     }
@@ -78,7 +78,7 @@ public record RecipientSet(List<String> names) {
      */
     public List<String> members() {
         return isSelection()
-                ? names.stream().filter(name -> !name.startsWith(SELECTION)).toList()
+                ? names.stream().filter(name -> !name.startsWith(MARKER_PREFIX)).toList()
                 : names;
     }
 
@@ -91,22 +91,23 @@ public record RecipientSet(List<String> names) {
                 .orElse(names.size());
     }
 
-    public boolean areAll() {
+    public boolean includesEveryone() {
         return names.isEmpty();
     }
 
     /** Whether the member of that name is a recipient. For a selection, only the names that this node knows count. */
-    public boolean include(String name) {
-        return areAll() || Collections.binarySearch(names, name) >= 0;
+    public boolean includes(String name) {
+        return includesEveryone() || Collections.binarySearch(names, name) >= 0;
     }
 
     /** Whether every name in the other set is also in this set. */
-    public boolean includeAll(RecipientSet other) {
-        return areAll() || (!other.areAll() && other.names.stream().allMatch(this::include));
+    public boolean includesAll(RecipientSet other) {
+        return includesEveryone()
+                || (!other.includesEveryone() && other.names.stream().allMatch(this::includes));
     }
 
     /** Whether either set stands for all members, or both have a name in common. */
-    public boolean overlap(RecipientSet other) {
-        return areAll() || other.areAll() || names.stream().anyMatch(other::include);
+    public boolean overlaps(RecipientSet other) {
+        return includesEveryone() || other.includesEveryone() || names.stream().anyMatch(other::includes);
     }
 }

@@ -47,21 +47,21 @@ final class Repairs {
     }
 
     /** Cancels the requests that have timed out, and queues their chunks for a retry. */
-    void expire() {
+    void expireRequests() {
         List<Integer> late = new ArrayList<>();
-        state.chunks.asked().forEach((index, asked) -> {
+        state.chunks.requests().forEach((index, asked) -> {
             if (asked.deadlineNanos() <= state.nowNanos) {
                 late.add(index);
             }
         });
         timeoutDoublings = late.isEmpty() ? timeoutDoublings : Math.min(timeoutDoublings + 1, DOUBLINGS_MAX);
         for (int index : late) {
-            ChunkTable.Request asked = state.chunks.asked().get(index);
+            ChunkTable.Request asked = state.chunks.requests().get(index);
             if (asked != null) {
                 state.chunks.cancelRequest(index);
-                state.refetch.put(index, asked.link());
+                state.chunksToRetry.put(index, asked.link());
                 state.counters.expiredRequests++;
-                state.settle(state.links.get(asked.link()));
+                state.reclaimCredit(state.links.get(asked.link()));
             }
         }
     }
@@ -71,7 +71,7 @@ final class Repairs {
      * value.
      */
     void arrived(int index, int link) {
-        ChunkTable.Request asked = state.chunks.asked().get(index);
+        ChunkTable.Request asked = state.chunks.requests().get(index);
         if (asked != null && asked.link() == link) {
             timeoutDoublings = 0;
         }
@@ -81,18 +81,18 @@ final class Repairs {
     void update() {
         reclaimIdleCredit();
         NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
-        if (!state.refetch.isEmpty()) {
+        if (!state.chunksToRetry.isEmpty()) {
             requestRetries(requests);
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             BulkPeer current = state.upstreams[stripe];
             if (current != null && state.links.size() > 1 && upstreams.isIdle(stripe, current)) {
-                requestGaps(stripe, current, requests);
+                requestMissingElsewhere(stripe, current, requests);
             }
         }
         endGame.update();
-        for (int index : endGame.late()) {
-            if (!holdBack.holds(index)) {
+        for (int index : endGame.lateChunks()) {
+            if (!holdBack.isHeldBack(index)) {
                 requestFromSecondPeer(index, requests);
             }
         }
@@ -105,11 +105,11 @@ final class Repairs {
     }
 
     private void requestRetries(NavigableMap<Integer, List<Integer>> requests) {
-        state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
-        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
-            BulkPeer link = linkFor(entry.getKey(), entry.getValue());
-            if (link != null && ask(entry.getKey(), link, requests)) {
-                state.refetch.remove(entry.getKey());
+        state.chunksToRetry.keySet().removeIf(index -> !state.chunks.lacks(index));
+        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.chunksToRetry).entrySet()) {
+            BulkPeer link = retryLinkFor(entry.getKey(), entry.getValue());
+            if (link != null && tryRequest(entry.getKey(), link, requests)) {
+                state.chunksToRetry.remove(entry.getKey());
             }
         }
     }
@@ -117,39 +117,39 @@ final class Repairs {
     /** Reclaims the unused credit of peers that push nothing and have no outstanding request. */
     private void reclaimIdleCredit() {
         for (BulkPeer link : state.links.values()) {
-            if (link.unusedBytes() > 0 && !state.chunks.hasRequests(link.number)) {
-                state.settle(link);
+            if (link.unusedCreditBytes() > 0 && !state.chunks.hasRequests(link.number)) {
+                state.reclaimCredit(link);
             }
         }
     }
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
-        for (ChunkTable.Request asked : state.chunks.asked().values()) {
+        for (ChunkTable.Request asked : state.chunks.requests().values()) {
             next = Math.min(next, asked.deadlineNanos());
         }
         return next;
     }
 
-    private void requestGaps(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
+    private void requestMissingElsewhere(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
-        if (current.offersOf(missing) > 0) {
+        if (current.offeredCount(missing) > 0) {
             return;
         }
         for (BulkPeer link : linksByPreference()) {
             boolean tooSoon = link.toSource && !upstreams.mayUseSource(stripe);
-            if (link == current || tooSoon || !canAsk(link) || upstreams.isSparedLeaf(stripe, link)) {
+            if (link == current || tooSoon || !canRequestFrom(link) || upstreams.isAvoidedLeaf(stripe, link)) {
                 continue;
             }
             BitSet offered = link.offered(missing);
-            if (!offered.isEmpty() && !state.border.allows(stripe, link)) {
+            if (!offered.isEmpty() && !state.crossSite.allows(stripe, link)) {
                 continue;
             }
             for (int index = offered.nextSetBit(0); index >= 0; index = offered.nextSetBit(index + 1)) {
-                if (holdBack.holds(index)) {
+                if (holdBack.isHeldBack(index)) {
                     continue;
                 }
-                if (!ask(index, link, requests)) {
+                if (!tryRequest(index, link, requests)) {
                     return;
                 }
                 missing.clear(index);
@@ -173,37 +173,38 @@ final class Repairs {
                     || !link.isUsable()
                     || link.isLeaf()
                     || !link.offers(index)
-                    || !state.border.allows(state.stripeOf(index), link)) {
+                    || !state.crossSite.allows(state.stripeOf(index), link)) {
                 continue;
             }
-            if (link.stopsDue > 0 || state.chunks.hasRequests(link.number)) {
+            if (link.unconfirmedStops > 0 || state.chunks.hasRequests(link.number)) {
                 awaitsBusyPeer = true;
-            } else if (ask(index, link, requests)) {
+            } else if (tryRequest(index, link, requests)) {
                 return;
             }
         }
     }
 
-    private boolean ask(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> requests) {
-        if (state.chunks.asked().size() >= state.settings.requestWindow()) {
+    private boolean tryRequest(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> requests) {
+        if (state.chunks.requests().size() >= state.settings.requestWindow()) {
             return false;
         }
         long bytes = state.header.chunkLength(index);
-        for (Map.Entry<Integer, ChunkTable.Request> open : state.chunks.asked().entrySet()) {
+        for (Map.Entry<Integer, ChunkTable.Request> open :
+                state.chunks.requests().entrySet()) {
             if (open.getValue().link() == link.number) {
                 bytes += state.header.chunkLength(open.getKey());
             }
         }
         // An upstream already receives credit for its stripes, so only other peers need credit for a request.
-        if (!state.isUpstream(link) && !credit.cover(link, bytes)) {
+        if (!state.isUpstream(link) && !credit.ensureCredit(link, bytes)) {
             return false;
         }
-        state.chunks.ask(
+        state.chunks.addRequest(
                 index,
                 link.number,
                 state.nowNanos
                         + Backoff.doubled(
-                                state.timeoutNanos(
+                                state.silenceTimeoutNanos(
                                         state.settings.requestTimeout().toNanos()),
                                 timeoutDoublings));
         state.counters.requestedChunks++;
@@ -216,27 +217,27 @@ final class Repairs {
      * copy are chosen only if no other eligible peer has the chunk. A pure relay qualifies only if it is the stripe's
      * upstream. An upstream that is late with the chunk is skipped, because it pushes the chunk anyway.
      */
-    private @Nullable BulkPeer linkFor(int index, int lastTried) {
+    private @Nullable BulkPeer retryLinkFor(int index, int lastTried) {
         BulkPeer lastResort = null;
         boolean awaitsBusyPeer = false;
         for (BulkPeer link : linksByPreference()) {
-            boolean gives = link.offers(index) || mayDeliver(link, index);
+            boolean gives = link.offers(index) || mayPureRelayDeliver(link, index);
             if (!gives
                     || !link.isUsable()
                     || endGame.isLate(index, link.number)
                     || isLeftToUpstream(index, link)
-                    || !state.border.allows(state.stripeOf(index), link)) {
+                    || !state.crossSite.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.number == lastTried || link.corrupt.get(index)) {
                 lastResort = lastResort == null || lastResort.corrupt.get(index) ? link : lastResort;
-            } else if (canAsk(link)) {
+            } else if (canRequestFrom(link)) {
                 return link;
             } else {
                 awaitsBusyPeer = true;
             }
         }
-        return awaitsBusyPeer || lastResort == null || !canAsk(lastResort) ? null : lastResort;
+        return awaitsBusyPeer || lastResort == null || !canRequestFrom(lastResort) ? null : lastResort;
     }
 
     /**
@@ -245,14 +246,14 @@ final class Repairs {
     private boolean isLeftToUpstream(int index, BulkPeer link) {
         int stripe = state.stripeOf(index);
         BulkPeer upstream = state.upstreams[stripe];
-        return link.toSource && upstream != null && upstream != link && upstreams.sparesSource(stripe);
+        return link.toSource && upstream != null && upstream != link && upstreams.isInGracePeriod(stripe);
     }
 
     /**
      * Whether the peer is a pure relay that may supply the chunk, although it advertises none. The relay must be the
      * stripe's upstream, and this node must not be pushing that stripe to the relay.
      */
-    private boolean mayDeliver(BulkPeer relay, int index) {
+    private boolean mayPureRelayDeliver(BulkPeer relay, int index) {
         int stripe = state.stripeOf(index);
         return relay.pureRelay
                 && state.upstreams[stripe] == relay
@@ -265,9 +266,9 @@ final class Repairs {
      */
     private List<BulkPeer> linksByPreference() {
         NavigableMap<Integer, Integer> open = new TreeMap<>();
-        state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
+        state.chunks.requests().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());
-        order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
+        order.sort(Comparator.comparing((BulkPeer link) -> state.faultyPeers.contains(link.peer))
                 .thenComparing(BulkPeer::isLeaf)
                 .thenComparing(link -> link.remote)
                 .thenComparing(link -> link.toSource)
@@ -275,7 +276,7 @@ final class Repairs {
         return order;
     }
 
-    private static boolean canAsk(BulkPeer link) {
-        return link.isUsable() && link.stopsDue == 0;
+    private static boolean canRequestFrom(BulkPeer link) {
+        return link.isUsable() && link.unconfirmedStops == 0;
     }
 }

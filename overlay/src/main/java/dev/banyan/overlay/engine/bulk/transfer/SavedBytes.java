@@ -16,7 +16,7 @@ public record SavedBytes(long compression, long reuse, long patch, String notPat
             throw new IllegalArgumentException(
                     "saved bytes must not be negative: " + compression + ", " + reuse + ", " + patch);
         }
-        notPatched = UntrustedText.reason(notPatched);
+        notPatched = UntrustedText.sanitiseReason(notPatched);
     }
 
     /**

@@ -43,9 +43,9 @@ final class SendLoad {
      * A link that takes longer than this per {@link #UNIT_BYTES} may be stuck, and no longer counts as sending in
      * {@link #allowsAnotherLink}.
      */
-    private static final long TURN_NANOS = 1_000_000_000;
+    private static final long STUCK_LINK_NANOS = 1_000_000_000;
 
-    private static final int BUSY_LINKS_MIN = 2;
+    private static final int CONCURRENT_LINKS_MIN = 2;
 
     /**
      * The source regards a peer as a slow relay once that peer's status has been "backlogged" in this many of the last
@@ -82,7 +82,7 @@ final class SendLoad {
             link.load.resumed(state.nowNanos);
         }
         idlePeriods = 0;
-        if (link.takesStatus && periodEndsNanos == TreeProtocol.NEVER) {
+        if (link.exchangesStatus && periodEndsNanos == TreeProtocol.NEVER) {
             periodEndsNanos = state.nowNanos + PERIOD_NANOS;
         }
     }
@@ -95,26 +95,26 @@ final class SendLoad {
     boolean hasRoom(BulkPeer link) {
         int unsent = link.downstream.unsentCount();
         return unsent < state.settings.unsentChunksLimit()
-                && (!link.sharesLoad || unsent <= link.load.recentCount() / 2);
+                && (!link.canExchangePulls || unsent <= link.load.recentChunksPerPeriod() / 2);
     }
 
     /**
-     * Whether one more link may start to send chunks outside the pushed stripes (see {@link SpareCapacity}). A slow
+     * Whether one more link may start to send chunks outside the pushed stripes (see {@link LowPrioritySender}). A slow
      * uplink serves few links at a time. Otherwise each chunk would take seconds, and this node's own pull requests
      * would be queued behind those chunks.
      */
     boolean allowsAnotherLink() {
-        int free = (stragglers.includesSelf() && !pushes() ? 1 : BUSY_LINKS_MIN) + (int) unitsPerPeriod;
+        int free = (stragglers.includesSelf() && !hasDownstream() ? 1 : CONCURRENT_LINKS_MIN) + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
             boolean hasTurn = link.downstream.unsentCount() > 0
-                    && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
+                    && state.nowNanos - link.load.lastActivityNanos < STUCK_LINK_NANOS * unitsPerChunk();
             free -= hasTurn && !link.lossy ? 1 : 0;
         }
         return free > 0;
     }
 
-    private boolean pushes() {
-        return state.links.values().stream().anyMatch(link -> link.downstream.isOn());
+    private boolean hasDownstream() {
+        return state.links.values().stream().anyMatch(link -> link.downstream.isPushing());
     }
 
     /**
@@ -132,7 +132,7 @@ final class SendLoad {
     /** Whether the stripes that this node pushes on the link have fallen behind. */
     boolean lags(BulkPeer link) {
         int periods = state.isSource ? SOURCE_LAG_PERIODS : LAG_PERIODS;
-        return link.downstream.isOn()
+        return link.downstream.isPushing()
                 && link.load.backlogPeriods >= (link.load.wasPathLimited(periods) ? periods : BUSY_LAG_PERIODS);
     }
 
@@ -142,7 +142,7 @@ final class SendLoad {
         }
         StripeSet pulled = state.fresh.isDealing() ? StripeSet.ALL : state.puller.stripes();
         for (BulkPeer link : state.links.values()) {
-            if (link.takesStatus) {
+            if (link.exchangesStatus) {
                 report(link, pulled);
             }
         }
@@ -150,14 +150,19 @@ final class SendLoad {
 
     private void report(BulkPeer link, StripeSet pulled) {
         boolean delaysPulls =
-                link.isPulling() && !link.downstream.isOn() && !saturated && link.load.wasPathLimited(LAG_PERIODS);
+                link.isPulling() && !link.downstream.isPushing() && !saturated && link.load.wasPathLimited(LAG_PERIODS);
         boolean lagging = !state.isSource && (lags(link) || delaysPulls);
         boolean holdsUpSource = backlogged && link.toSource && !state.fresh.isEmpty();
         boolean shouldReportLoad = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
-        BulkFrame.Status status = shouldReportLoad && link.sharesLoad
+        BulkFrame.Status status = shouldReportLoad && link.canExchangePulls
                 ? new BulkFrame.Status(
-                        pulled, state.serves(link), lagging, saturated, holdsUpSource || hasSlowRelay, link.lossy)
-                : BulkFrame.Status.quiet(link.lossy);
+                        pulled,
+                        state.servesPullsOf(link),
+                        lagging,
+                        saturated,
+                        holdsUpSource || hasSlowRelay,
+                        link.lossy)
+                : BulkFrame.Status.withoutLoad(link.lossy);
         if (!status.equals(link.sentStatus)) {
             link.sentStatus = status;
             link.hasSeenPulls |= !status.pulled().isEmpty();
@@ -171,8 +176,8 @@ final class SendLoad {
         int sentCount = 0;
         boolean hasWaiting = false;
         for (BulkPeer link : state.links.values()) {
-            limitedCount += link.load.limitedHistory & 1;
-            sentCount += link.load.sentCount;
+            limitedCount += link.load.pathLimitedHistory & 1;
+            sentCount += link.load.sentInPeriod;
             hasWaiting |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
             link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
@@ -192,11 +197,12 @@ final class SendLoad {
         unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
         peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
         rate.endPeriod(sentCount, chunks);
-        boolean withholds = hasWaiting && !allowsAnotherLink();
+        boolean delaysOtherPulls = hasWaiting && !allowsAnotherLink();
         // If only one link waits for the network, the bottleneck may be its peer. In that case, count the uplink as
         // full only if this node sends at least half its peak rate, or if allowsAnotherLink() keeps pulls on other
         // links waiting.
-        boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));
+        boolean limited =
+                limitedCount > 1 || (limitedCount == 1 && (delaysOtherPulls || 2 * chunks >= peakChunksPerPeriod));
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
         // Estimate how many fresh chunks this node will forward soon. Several peers pull each fresh chunk, so a full
@@ -215,15 +221,15 @@ final class SendLoad {
      */
     private boolean hasBacklog(BulkPeer link) {
         int waiting = link.downstream.toPushCount();
-        if (!link.sharesLoad || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
+        if (!link.canExchangePulls || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
             return false;
         }
         return state.isSource
-                ? EvenStripes.trails(state, link) && (rate.isLow() || isOutpaced(link))
+                ? EvenStripes.trailsOtherStripes(state, link) && (rate.isLow() || isOutpacedByOtherLink(link))
                 : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
     }
 
-    private boolean isOutpaced(BulkPeer link) {
+    private boolean isOutpacedByOtherLink(BulkPeer link) {
         return state.links.values().stream()
                 .anyMatch(other -> other.load.chunksPerPeriod > 2 * link.load.chunksPerPeriod);
     }

@@ -23,7 +23,7 @@ final class SiteAllowance {
     private static final long INSTALMENT_NANOS = 50_000_000;
 
     /** The next slot is requested this long before the current one ends, which hides the round trip to the root. */
-    private static final long LEAD_NANOS = 250_000_000;
+    private static final long REQUEST_LEAD_NANOS = 250_000_000;
 
     /**
      * No slot is requested while this many instalments are unspent. In that case the transfer is not using the rate that the
@@ -40,12 +40,12 @@ final class SiteAllowance {
     private final Deque<Instalment> instalments = new ArrayDeque<>();
 
     /** The links to other sites, the least recently served first. */
-    private final Set<BulkPeer> turns = new LinkedHashSet<>();
+    private final Set<BulkPeer> serviceOrder = new LinkedHashSet<>();
 
     private long limitBitsPerSecond;
     private long balanceBytes;
     private long nextRequestNanos = Long.MIN_VALUE;
-    private boolean requested;
+    private boolean requestOutstanding;
 
     SiteAllowance(TransferState state, boolean inbound) {
         this.state = state;
@@ -56,13 +56,13 @@ final class SiteAllowance {
      * Sets the rate limit, or removes it if the rate is 0. Discards the slots that were granted under the previous
      * limit. A transfer that sends no chunks, such as a dry run, is never limited.
      */
-    void limit(long bitsPerSecond) {
+    void setLimit(long bitsPerSecond) {
         limitBitsPerSecond = state.header.kind().sendsChunks() ? bitsPerSecond : 0;
         instalments.clear();
-        turns.clear();
+        serviceOrder.clear();
         balanceBytes = 0;
         nextRequestNanos = Long.MIN_VALUE;
-        requested = false;
+        requestOutstanding = false;
     }
 
     boolean appliesTo(BulkPeer link) {
@@ -70,13 +70,13 @@ final class SiteAllowance {
     }
 
     /** The links to which the limit applies, in the order in which to serve them. */
-    List<BulkPeer> linksInTurn() {
+    List<BulkPeer> linksInServiceOrder() {
         if (limitBitsPerSecond == 0) {
             return List.of();
         }
-        turns.removeIf(link -> !state.links.containsKey(link.number));
-        state.links.values().stream().filter(this::appliesTo).forEach(turns::add);
-        return List.copyOf(turns);
+        serviceOrder.removeIf(link -> !state.links.containsKey(link.number));
+        state.links.values().stream().filter(this::appliesTo).forEach(serviceOrder::add);
+        return List.copyOf(serviceOrder);
     }
 
     /** The bytes that the limit permits in a period. */
@@ -92,7 +92,7 @@ final class SiteAllowance {
     }
 
     /** Returns whether the link may carry the bytes now, and deducts them if the limit applies to it. */
-    boolean spend(BulkPeer link, long bytes) {
+    boolean trySpend(BulkPeer link, long bytes) {
         if (!appliesTo(link)) {
             return true;
         }
@@ -100,8 +100,8 @@ final class SiteAllowance {
             return false;
         }
         balanceBytes -= bytes;
-        turns.remove(link);
-        turns.add(link);
+        serviceOrder.remove(link);
+        serviceOrder.add(link);
         return true;
     }
 
@@ -117,16 +117,16 @@ final class SiteAllowance {
      * available and the scheduled bytes. Does nothing while a request is outstanding or not yet due, or while too many
      * bytes are unspent ({@link #UNSPENT_INSTALMENTS_MAX}).
      */
-    void need(long bytes) {
+    void requestSlotFor(long bytes) {
         long balance = balanceBytes();
-        if (bytes <= balance || requested || state.nowNanos < nextRequestNanos) {
+        if (bytes <= balance || requestOutstanding || state.nowNanos < nextRequestNanos) {
             return;
         }
         long unit = instalmentBytes();
         long scheduled = instalments.stream().mapToLong(Instalment::bytes).sum();
         long shortage = Math.min(bytes - balance - scheduled, Math.min(INSTALMENTS_MAX * unit, SiteSlot.BYTES_MAX));
         if (shortage > 0 && balance < UNSPENT_INSTALMENTS_MAX * unit) {
-            requested = true;
+            requestOutstanding = true;
             state.emit(
                     new TransferEffect.SlotWanted(new SiteSlot.Request(inbound, Math.min(unit, shortage), shortage)));
         }
@@ -138,18 +138,18 @@ final class SiteAllowance {
     }
 
     /** Schedules the instalments of the slot that was granted for the last request. */
-    void granted(SiteSlot slot) {
-        if (!requested) {
+    void addSlot(SiteSlot slot) {
+        if (!requestOutstanding) {
             return;
         }
-        requested = false;
+        requestOutstanding = false;
         long unit = instalmentBytes();
         long beginNanos = state.nowNanos + slot.delayNanos();
         for (long offset = 0; offset < Math.min(slot.bytes(), INSTALMENTS_MAX * unit); offset += unit) {
             long dueNanos = beginNanos + (long) ((double) slot.durationNanos() * offset / slot.bytes());
             instalments.add(new Instalment(dueNanos, Math.min(unit, slot.bytes() - offset)));
         }
-        nextRequestNanos = beginNanos + slot.durationNanos() - LEAD_NANOS;
+        nextRequestNanos = beginNanos + slot.durationNanos() - REQUEST_LEAD_NANOS;
     }
 
     /** When the next instalment or request is due, or {@link TreeProtocol#NEVER}. */

@@ -47,7 +47,7 @@ final class Stragglers {
         double leastCount = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
         includesSelf = !state.isSource && state.chunks.verified().cardinality() < leastCount;
         for (BulkPeer link : state.links.values()) {
-            link.load.peerTrails = link.load.peerChunkCount < leastCount;
+            link.load.peerIsStraggler = link.load.peerChunkCount < leastCount;
         }
     }
 }

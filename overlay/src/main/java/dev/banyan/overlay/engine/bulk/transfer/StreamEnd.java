@@ -22,7 +22,7 @@ final class StreamEnd {
     }
 
     /** Applies the end of piped input. Returns the reason if the frame is invalid, and otherwise empty. */
-    Optional<String> apply(BulkFrame.End frame) {
+    Optional<String> applyEndFrame(BulkFrame.End frame) {
         TransferHeader header = state.header;
         if (header.kind().announcesLength()) {
             return Optional.of("it sent an end-of-stream frame for a transfer of known length");
@@ -35,12 +35,12 @@ final class StreamEnd {
         if (frame.fileBytes() > header.fileBytes()) {
             return Optional.of("it ended a stream of at most " + header.fileBytes() + " bytes at " + frame.fileBytes());
         }
-        TransferHeader exact = header.endingAt(frame.fileBytes());
+        TransferHeader exact = header.withExactLength(frame.fileBytes());
         if (contradictsReceivedData(exact)) {
             return Optional.of("it ended the stream at " + frame.fileBytes() + " bytes, but more has been received");
         }
         end = frame;
-        state.endsAt(exact);
+        state.setExactLength(exact);
         state.emit(new TransferEffect.StreamEnds(frame));
         return Optional.empty();
     }

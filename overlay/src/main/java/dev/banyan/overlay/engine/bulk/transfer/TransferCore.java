@@ -37,13 +37,13 @@ public final class TransferCore {
     private final Repairs repairs;
     private final Intake intake;
     private final Pusher pusher;
-    private final SpareCapacity spare;
+    private final LowPrioritySender spare;
     private final AccessMeter meter;
     private final EarlyPages earlyPages;
-    private final PageMaker pageMaker;
+    private final PageScheduler pageMaker;
     private final PureRelay relay;
     private final ProgressNotifier notifier;
-    private final Completion completion;
+    private final CompletedLinkCloser completion;
     private final HoldBack holdBack;
     private final LocalCopy copy;
     private boolean batching;
@@ -58,14 +58,14 @@ public final class TransferCore {
         endGame = new EndGame(state);
         repairs = new Repairs(state, credit, upstreams, endGame, holdBack);
         pusher = new Pusher(state);
-        spare = new SpareCapacity(state);
+        spare = new LowPrioritySender(state);
         meter = new AccessMeter(state);
         intake = new Intake(state, repairs, meter);
         earlyPages = new EarlyPages(state);
-        pageMaker = new PageMaker(state, earlyPages);
+        pageMaker = new PageScheduler(state, earlyPages);
         relay = new PureRelay(state);
         notifier = new ProgressNotifier(state);
-        completion = new Completion(state);
+        completion = new CompletedLinkCloser(state);
         copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, notifier);
     }
 
@@ -84,23 +84,23 @@ public final class TransferCore {
     public static TransferCore recovering(
             TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
         TransferCore core = new TransferCore(header, settings, false, learntFrom);
-        core.upstreams.recipients(recipients);
+        core.upstreams.setRecipientCount(recipients);
         core.state.recovering = true;
         return core;
     }
 
     /**
-     * Sets the initial {@linkplain #crossSiteLimited cross-site limit} before the first input, and returns this core.
+     * Sets the initial {@linkplain #setCrossSiteLimit cross-site limit} before the first input, and returns this core.
      */
     public TransferCore withCrossSiteLimit(long bitsPerSecond) {
-        state.inbound.limit(bitsPerSecond);
-        state.outbound.limit(bitsPerSecond);
+        state.inboundAllowance.setLimit(bitsPerSecond);
+        state.outboundAllowance.setLimit(bitsPerSecond);
         return this;
     }
 
     /** Sets the member that runs this core, before the first input, and returns this core. */
     public TransferCore on(Member self) {
-        state.relays = self.slots() > 0 && self.id().isDialable();
+        state.canRelay = self.slots() > 0 && self.id().isDialable();
         state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
         return this;
     }
@@ -130,13 +130,13 @@ public final class TransferCore {
     }
 
     /** Returns the length of the contiguous stored prefix of the file, in bytes. */
-    public long bytesFromBegin() {
-        int chunks = state.chunks.storedFromBegin();
+    public long storedPrefixBytes() {
+        int chunks = state.chunks.storedPrefixCount();
         return Math.min(state.header.fileBytes(), (long) chunks * state.header.chunkBytes());
     }
 
     /** Whether the content is piped input whose end is not known yet. */
-    public boolean isGrowing() {
+    public boolean isLengthUnknown() {
         return !state.end.isKnown();
     }
 
@@ -156,8 +156,8 @@ public final class TransferCore {
     }
 
     /** Whether the chunk still has to be sent to a neighbour. */
-    public boolean isOwed(int index) {
-        return state.isOwed(index);
+    public boolean isAwaitedByPeer(int index) {
+        return state.isAwaitedByPeer(index);
     }
 
     /**
@@ -172,8 +172,8 @@ public final class TransferCore {
      * Whether this node is a dealing source that serves no more pulls, because it has reached
      * {@code max-source-copies}.
      */
-    public boolean isAtCopiesCap() {
-        return state.fresh.isCapped();
+    public boolean isAtCopiesLimit() {
+        return state.fresh.isAtCopiesLimit();
     }
 
     public TransferStats stats() {
@@ -187,7 +187,8 @@ public final class TransferCore {
         }
         long wake = Math.min(Math.min(notifier.nextWakeNanos(), repairs.nextWakeNanos()), pusher.nextWakeNanos());
         wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
-        wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
+        wake = Math.min(
+                wake, Math.min(state.inboundAllowance.nextWakeNanos(), state.outboundAllowance.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
         wake = state.recovering ? wake : Math.min(wake, spare.nextWakeNanos());
         return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
@@ -206,7 +207,7 @@ public final class TransferCore {
      */
     public List<TransferEffect> batch(long nowNanos, Call call) {
         batching = true;
-        upstreams.backlog.batchInput(nowNanos);
+        upstreams.backlog.recordBatchInput(nowNanos);
         try {
             return call.on(this, nowNanos);
         } finally {
@@ -235,7 +236,7 @@ public final class TransferCore {
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
                     link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
-        } else if (!LinkLimits.admit(state, opened)) {
+        } else if (!LinkLimits.admits(state, opened)) {
             state.emit(new TransferEffect.CloseLink(
                     link,
                     TransferEffect.CloseCause.TOO_MANY_LINKS,
@@ -255,20 +256,20 @@ public final class TransferCore {
             state.send(link, new BulkFrame.PureRelay());
         }
         if (!state.recovering) {
-            state.sendMap(link);
+            state.sendHaveMap(link);
         }
     }
 
     /** Reports that a link has closed and will deliver no more input. */
     public List<TransferEffect> linkClosed(long nowNanos, int link) {
-        return onLink(nowNanos, link, state::remove);
+        return applyToLink(nowNanos, link, state::remove);
     }
 
     /** Reports whether the peer is suspected of having failed, because it has been silent for {@code suspect-after}. */
     public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
-        return onLink(nowNanos, link, open -> {
+        return applyToLink(nowNanos, link, open -> {
             open.suspected = suspected;
-            state.puller.reconsider();
+            state.puller.recomputeWanted();
         });
     }
 
@@ -279,23 +280,23 @@ public final class TransferCore {
      * @param byLoss whether packet loss limits the rate, so that additional connections would increase it
      */
     public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
-        return onLink(nowNanos, link, open -> {
-            open.load.limitedHistory |= 1;
+        return applyToLink(nowNanos, link, open -> {
+            open.load.pathLimitedHistory |= 1;
             if (byLoss) {
-                state.parallel.lossLimited(open);
+                state.parallel.recordLossLimit(open);
             }
         });
     }
 
     public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
-        return onLink(nowNanos, link, open -> frames.read(open, frame));
+        return applyToLink(nowNanos, link, open -> frames.handle(open, frame));
     }
 
     /**
      * Reports that the chunk of a {@link TransferEffect.SendChunk} has left this process, or that its link has closed.
      */
     public List<TransferEffect> sendDone(long nowNanos, int link, int index) {
-        return onLink(nowNanos, link, open -> {
+        return applyToLink(nowNanos, link, open -> {
             if (open.downstream.sent(index)) {
                 sent(open, state.header.chunkLength(index));
             }
@@ -303,7 +304,7 @@ public final class TransferCore {
     }
 
     private void sent(BulkPeer link, int wireBytes) {
-        link.sentNanos = state.nowNanos;
+        link.lastSentNanos = state.nowNanos;
         link.load.sent(state.nowNanos);
         meter.sent(wireBytes);
     }
@@ -316,11 +317,11 @@ public final class TransferCore {
      */
     public List<TransferEffect> compressedSendDone(
             long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
-        return onLink(nowNanos, link, open -> {
+        return applyToLink(nowNanos, link, open -> {
             if (open.downstream.sent(index)) {
                 sent(open, wireBytes);
-                state.outbound.refund(open, state.header.chunkLength(index) - wireBytes);
-                open.keptUp |= !linksSlow;
+                state.outboundAllowance.refund(open, state.header.chunkLength(index) - wireBytes);
+                open.uplinkKeptUp |= !linksSlow;
             }
         });
     }
@@ -335,18 +336,18 @@ public final class TransferCore {
         if (open != null && open.downstream.isSendingPulled(index)) {
             state.send(open, new BulkFrame.Decline(List.of(index)));
         }
-        if (open != null && open.downstream.notSent(index)) {
+        if (open != null && open.downstream.revertSending(index)) {
             state.counters.sentBytes -= state.header.chunkLength(index);
             open.peerHas.clear(index);
             if (state.chunks.isVerified(index)) {
-                open.downstream.add(index);
+                open.downstream.enqueue(index);
             }
         }
-        copy.unusable(reason);
+        copy.onFileUnusable(reason);
         return update();
     }
 
-    private List<TransferEffect> onLink(long nowNanos, int link, Consumer<BulkPeer> action) {
+    private List<TransferEffect> applyToLink(long nowNanos, int link, Consumer<BulkPeer> action) {
         state.nowNanos = nowNanos;
         BulkPeer open = state.links.get(link);
         if (open != null) {
@@ -361,9 +362,9 @@ public final class TransferCore {
      *
      * @param parents one for each stripe; empty where the plan names none
      */
-    public List<TransferEffect> planned(long nowNanos, List<Optional<NodeId>> parents) {
+    public List<TransferEffect> setPlannedParents(long nowNanos, List<Optional<NodeId>> parents) {
         state.nowNanos = nowNanos;
-        state.parallel.planned(parents);
+        state.parallel.setPlannedParents(parents);
         upstreams.planned(state.parallel.parents());
         return update();
     }
@@ -372,7 +373,7 @@ public final class TransferCore {
      * Sets the rate limit on the traffic between this node's site and other sites. The initial value is 0, which means
      * no limit.
      */
-    public List<TransferEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+    public List<TransferEffect> setCrossSiteLimit(long nowNanos, long bitsPerSecond) {
         state.nowNanos = nowNanos;
         withCrossSiteLimit(bitsPerSecond);
         credit.limitChanged();
@@ -382,7 +383,7 @@ public final class TransferCore {
     /** Reports the slot that was granted in response to {@link TransferEffect.SlotWanted}. */
     public List<TransferEffect> slotGranted(long nowNanos, boolean inbound, SiteSlot slot) {
         state.nowNanos = nowNanos;
-        (inbound ? state.inbound : state.outbound).granted(slot);
+        (inbound ? state.inboundAllowance : state.outboundAllowance).addSlot(slot);
         return update();
     }
 
@@ -397,7 +398,7 @@ public final class TransferCore {
     public List<TransferEffect> pageReceived(long nowNanos, int link, int page, int bytes, long handle) {
         state.nowNanos = nowNanos;
         if (intake.page(link, page, bytes, handle)) {
-            holdBack.progressed();
+            holdBack.restartTimeout();
         }
         return update();
     }
@@ -418,8 +419,8 @@ public final class TransferCore {
     public List<TransferEffect> chunkReceived(
             long nowNanos, int link, int index, int bytes, int wireBytes, long handle) {
         state.nowNanos = nowNanos;
-        if (intake.chunk(link, index, bytes, wireBytes, handle)) {
-            holdBack.progressed();
+        if (intake.acceptChunk(link, index, bytes, wireBytes, handle)) {
+            holdBack.restartTimeout();
         }
         return update();
     }
@@ -470,16 +471,16 @@ public final class TransferCore {
      *
      * @param chunks replaces the previous set; may still contain chunks that were reported through {@link #chunksFound}
      */
-    public List<TransferEffect> mayHave(long nowNanos, Bitmap chunks) {
+    public List<TransferEffect> holdBackChunks(long nowNanos, Bitmap chunks) {
         state.nowNanos = nowNanos;
-        copy.mayHave(chunks);
+        copy.holdBackChunks(chunks);
         return update();
     }
 
     /** Requests the first {@code count} digest pages early, so that the shell can search a previous version for chunks. */
-    public List<TransferEffect> pagesWanted(long nowNanos, int count) {
+    public List<TransferEffect> requestPagesEarly(long nowNanos, int count) {
         state.nowNanos = nowNanos;
-        earlyPages.want(count);
+        earlyPages.setLocallyWantedCount(count);
         return update();
     }
 
@@ -496,7 +497,7 @@ public final class TransferCore {
     /** Reports that the file cannot be written. A recipient fails, and becomes a pure relay. */
     public List<TransferEffect> storeFailed(long nowNanos, String reason) {
         state.nowNanos = nowNanos;
-        copy.lose(reason);
+        copy.abandon(reason);
         return update();
     }
 
@@ -506,7 +507,7 @@ public final class TransferCore {
      */
     public List<TransferEffect> finished(long nowNanos) {
         state.nowNanos = nowNanos;
-        copy.ended(new MemberState.Verified());
+        copy.recordResult(new MemberState.Verified());
         return update();
     }
 
@@ -516,14 +517,14 @@ public final class TransferCore {
      */
     public List<TransferEffect> finishFailed(long nowNanos, String reason) {
         state.nowNanos = nowNanos;
-        copy.ended(new MemberState.Failed(reason));
+        copy.recordResult(new MemberState.Failed(reason));
         return update();
     }
 
     /** Source only: reports that the page of a {@link TransferEffect.MakePage} has been computed and can be sent. */
     public List<TransferEffect> pageReady(long nowNanos, int page) {
         state.nowNanos = nowNanos;
-        copy.pageMade(page);
+        copy.pageComputed(page);
         return update();
     }
 
@@ -536,7 +537,7 @@ public final class TransferCore {
     public List<TransferEffect> streamEnded(long nowNanos, BulkFrame.End end) {
         state.nowNanos = nowNanos;
         if (!state.over) {
-            state.end.apply(end).ifPresent(reason -> {
+            state.end.applyEndFrame(end).ifPresent(reason -> {
                 throw new IllegalArgumentException(state.header.id() + ": " + reason);
             });
         }
@@ -565,7 +566,7 @@ public final class TransferCore {
         }
         if (!state.over && !state.recovering && !batching) {
             state.end.update();
-            repairs.expire();
+            repairs.expireRequests();
             relay.update();
             if (state.parallel.update()) {
                 upstreams.planned(state.parallel.parents());
@@ -583,7 +584,7 @@ public final class TransferCore {
             state.load.update();
             meter.update();
             pageMaker.update();
-            copy.finishIfComplete();
+            copy.commitIfComplete();
             notifier.update();
             completion.update();
         }

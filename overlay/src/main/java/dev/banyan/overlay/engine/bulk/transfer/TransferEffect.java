@@ -172,10 +172,10 @@ public sealed interface TransferEffect {
     }
 
     /** Requests links to more members, because this node has begun to pull. It is emitted at most once. */
-    record PeersWanted() implements TransferEffect {
+    record PullPeersWanted() implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.peersWanted(this);
+            visitor.pullPeersWanted(this);
         }
     }
 
@@ -264,7 +264,7 @@ public sealed interface TransferEffect {
 
         void slotWanted(SlotWanted effect);
 
-        void peersWanted(PeersWanted effect);
+        void pullPeersWanted(PullPeersWanted effect);
 
         void parallelLinksWanted(ParallelLinksWanted effect);
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * empty file has no chunks and no pages.
  *
  * <p>For piped input, the header states an upper bound of the length, and the last page omits the digest of the file.
- * {@link BulkFrame.End} later delivers the length and that digest; {@link #endingAt} then returns the exact header.
+ * {@link BulkFrame.End} later delivers the length and that digest; {@link #withExactLength} then returns the exact header.
  *
  * <p>Headers come from the wire, so the constructor validates them and throws {@link IllegalArgumentException}.
  *
@@ -34,7 +34,7 @@ public record TransferHeader(
         int stripes,
         RecipientSet recipients,
         TransferKind kind) {
-    /** The maximum size of <em>small</em> content, which has priority over larger content; see {@link #weight}. */
+    /** The maximum size of <em>small</em> content, which has priority over larger content; see {@link #bandwidthWeight}. */
     public static final long SMALL_BYTES_MAX = 32 << 20;
 
     public static final int CHUNKS_PER_PAGE_MAX = 64;
@@ -43,7 +43,7 @@ public record TransferHeader(
     public static final int DIGEST_BYTES = 32;
 
     /** The size of the checksums of one chunk, with which a delta transfer searches a previous version for that chunk. */
-    public static final int SUM_BYTES = 8;
+    public static final int CHECKSUM_BYTES = 8;
 
     public static final int CHUNK_BYTES_MIN = 16 * 1024;
 
@@ -111,7 +111,7 @@ public record TransferHeader(
      *
      * @throws IllegalArgumentException if the content is not piped input, or if {@code bytes} exceeds the upper bound
      */
-    public TransferHeader endingAt(long bytes) {
+    public TransferHeader withExactLength(long bytes) {
         if (kind.announcesLength() || bytes > fileBytes) {
             throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes; its header has " + fileBytes);
         }
@@ -126,21 +126,21 @@ public record TransferHeader(
      * Returns this header as if another member were the source. The result has another transfer ID, so use it only to
      * compute the trees of the stripes.
      */
-    public TransferHeader plannedFrom(NodeId member) {
+    public TransferHeader withSourceForPlanning(NodeId member) {
         TransferId other = new TransferId(member.name(), member.incarnation(), id.number());
         return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
-    public TransferHeader to(RecipientSet others) {
+    public TransferHeader withRecipients(RecipientSet others) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
     }
 
     /** Returns this header as it is announced; see {@link RecipientSet#announced}. */
     public TransferHeader announced() {
-        return recipients.isSelection() ? to(recipients.announced()) : this;
+        return recipients.isSelection() ? withRecipients(recipients.announced()) : this;
     }
 
-    public TransferHeader as(String name, TransferKind other) {
+    public TransferHeader withNameAndKind(String name, TransferKind other) {
         return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
     }
 
@@ -168,12 +168,12 @@ public record TransferHeader(
     /**
      * Whether bitmaps of the chunks and pages have valid sizes. Any size is valid for piped input; see {@link #bitmap}.
      */
-    boolean allowsBitmaps(Bitmap chunks, Bitmap pages) {
-        return !kind.announcesLength() || matchesBitmaps(chunks, pages);
+    boolean allowsBitmapSizes(Bitmap chunks, Bitmap pages) {
+        return !kind.announcesLength() || matchesBitmapSizes(chunks, pages);
     }
 
     /** Whether the bitmaps have one bit for each chunk and each page. */
-    boolean matchesBitmaps(Bitmap chunks, Bitmap pages) {
+    boolean matchesBitmapSizes(Bitmap chunks, Bitmap pages) {
         return chunks.size() == chunkCount() && pages.size() == pageCount();
     }
 
@@ -225,12 +225,12 @@ public record TransferHeader(
      * the same when the file is sent again, also after a restart of its source, and even if the content or the chunk
      * size has changed. It changes with the file size (except for piped input) and with the version of a directory.
      */
-    public String fileKey() {
+    public String partialCopyKey() {
         return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
     }
 
     /** Whether both headers describe the same transfer, as it is announced. */
-    public boolean agreesWith(TransferHeader other) {
+    public boolean describesSameTransfer(TransferHeader other) {
         return announced().equals(other.announced());
     }
 
@@ -252,7 +252,7 @@ public record TransferHeader(
         }
         int byEpoch = Long.compare(kind.leaseEpoch(), other.kind.leaseEpoch());
         boolean isLater = byEpoch == 0 ? id.compareTo(other.id) > 0 : byEpoch > 0;
-        return isLater && (isOpen() || recipients.overlap(other.recipients));
+        return isLater && (isOpen() || recipients.overlaps(other.recipients));
     }
 
     /** Returns this transfer's position among all transfers with the same file name, in order of send time. */
@@ -262,22 +262,22 @@ public record TransferHeader(
 
     /** Whether both transfers write the same name in the receive directory of some member. */
     public boolean competesWith(TransferHeader other) {
-        return !isOpen() && !other.isOpen() && fileName.equals(other.fileName) && recipients.overlap(other.recipients);
+        return !isOpen() && !other.isOpen() && fileName.equals(other.fileName) && recipients.overlaps(other.recipients);
     }
 
     /**
      * Whether both transfers have the same file name, both are files or both are directories, and their {@linkplain
      * #stamp send times} show that this one is the later. False if a send time is unknown.
      */
-    public boolean follows(TransferHeader other) {
+    public boolean wasSentAfter(TransferHeader other) {
         return fileName.equals(other.fileName)
                 && kind.isDirectory() == other.kind.isDirectory()
                 && stamp().isAfter(other.stamp());
     }
 
-    /** Whether this transfer {@link #follows} the other, and addresses all of the other's recipients. */
+    /** Whether this transfer {@link #wasSentAfter} the other, and addresses all of the other's recipients. */
     public boolean obsoletes(TransferHeader other) {
-        return follows(other) && recipients.includeAll(other.recipients);
+        return wasSentAfter(other) && recipients.includesAll(other.recipients);
     }
 
     /**
@@ -285,7 +285,7 @@ public record TransferHeader(
      * forms of the recipient lists, which all members know, so that all members get the same result.
      */
     public boolean omitsRecipientsOf(TransferHeader other) {
-        return !recipients.announced().includeAll(other.recipients.announced());
+        return !recipients.announced().includesAll(other.recipients.announced());
     }
 
     /**
@@ -312,7 +312,7 @@ public record TransferHeader(
      * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a download that
      * clients have requested, and 1 for all others, including every preload. A transfer with a weight above 1 is <em>urgent</em>.
      */
-    public int weight() {
+    public int bandwidthWeight() {
         if (kind.distribution() == Distribution.PRELOAD) {
             return 1;
         }
@@ -320,12 +320,12 @@ public record TransferHeader(
     }
 
     public boolean isForAll() {
-        return kind.distribution().namesRecipients() && recipients.areAll();
+        return kind.distribution().namesRecipients() && recipients.includesEveryone();
     }
 
     /** Whether a member is the source, or receives the content without requesting it. */
     public boolean involves(NodeId member) {
-        boolean isNamed = kind.distribution().namesRecipients() && recipients.include(member.name());
+        boolean isNamed = kind.distribution().namesRecipients() && recipients.includes(member.name());
         // In an open transfer, a member is the source only if its incarnation matches too. A source that has restarted
         // is no longer part of this transfer; it serves the content from its cache instead.
         return isNamed || (isOpen() ? member.equals(source) : member.name().equals(source.name()));
@@ -335,7 +335,7 @@ public record TransferHeader(
      * Whether the member can take part only by relaying chunks for others: it is not a recipient, and cannot become
      * one.
      */
-    public boolean isRelayedOnlyBy(NodeId member) {
+    public boolean allowsOnlyRelaying(NodeId member) {
         return !isOpen() && !involves(member);
     }
 
@@ -358,15 +358,15 @@ public record TransferHeader(
         return index / chunksPerPage();
     }
 
-    public int firstChunk(int page) {
+    public int firstChunkOfPage(int page) {
         return page * chunksPerPage();
     }
 
-    public int pageChunks(int page) {
+    public int chunkCountOfPage(int page) {
         if (page < 0 || page >= pageCount()) {
             throw new IndexOutOfBoundsException("page " + page + " of " + pageCount());
         }
-        return Math.min(chunksPerPage(), chunkCount() - firstChunk(page));
+        return Math.min(chunksPerPage(), chunkCount() - firstChunkOfPage(page));
     }
 
     /**
@@ -374,13 +374,13 @@ public record TransferHeader(
      * file.
      */
     public int pageBytes(int page) {
-        int digests = pageChunks(page) + (page == pageCount() - 1 && kind.announcesLength() ? 1 : 0);
+        int digests = chunkCountOfPage(page) + (page == pageCount() - 1 && kind.announcesLength() ? 1 : 0);
         return digests * DIGEST_BYTES;
     }
 
     /** Bytes of the checksums that follow the digests of a page; see {@link #supportsDelta}. */
-    public int pageSumBytes(int page) {
-        return supportsDelta() ? pageChunks(page) * SUM_BYTES : 0;
+    public int pageChecksumBytes(int page) {
+        return supportsDelta() ? chunkCountOfPage(page) * CHECKSUM_BYTES : 0;
     }
 
     private static long chunks(long fileBytes, int chunkBytes) {

@@ -71,7 +71,7 @@ public sealed interface TransferKind {
     }
 
     /** Returns how long the finished transfer stays available to late members, given {@code banyan.bulk.keep}. */
-    default Duration offerTime(Duration keep) {
+    default Duration offerDuration(Duration keep) {
         return keep;
     }
 
@@ -133,10 +133,10 @@ public sealed interface TransferKind {
     /** Content that the source downloads from an origin, and shares with the members that request it. */
     record Fetched(OriginFetch fetch) implements TransferKind {
         /**
-         * The minimum of {@link #offerTime}, which applies even if {@code keep} is shorter. Members can request the
+         * The minimum of {@link #offerDuration}, which applies even if {@code keep} is shorter. Members can request the
          * content only after its announcement, so they need some time to do so.
          */
-        private static final Duration OFFER_TIME_MIN = Duration.ofSeconds(10);
+        private static final Duration OFFER_DURATION_MIN = Duration.ofSeconds(10);
 
         /** Returns the header's kind, which must be {@code Fetched}. */
         public static Fetched of(TransferHeader header) {
@@ -174,8 +174,8 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public Duration offerTime(Duration keep) {
-            return keep.compareTo(OFFER_TIME_MIN) < 0 ? OFFER_TIME_MIN : keep;
+        public Duration offerDuration(Duration keep) {
+            return keep.compareTo(OFFER_DURATION_MIN) < 0 ? OFFER_DURATION_MIN : keep;
         }
 
         @Override
@@ -241,7 +241,7 @@ public sealed interface TransferKind {
          * the recipients can request the version from another member only after this transfer has ended.
          */
         @Override
-        public Duration offerTime(Duration keep) {
+        public Duration offerDuration(Duration keep) {
             return Duration.ZERO;
         }
     }
@@ -288,12 +288,12 @@ public sealed interface TransferKind {
          * @throws IllegalArgumentException if the file name is too long for the prefix
          */
         public TransferHeader headerFor(TransferHeader real) {
-            return real.as(NAME_PREFIX + real.fileName(), this);
+            return real.withNameAndKind(NAME_PREFIX + real.fileName(), this);
         }
 
         /** The inverse of {@link #headerFor}: the header of the transfer that would be sent. */
         public TransferHeader realHeader(TransferHeader dryRun) {
-            return dryRun.as(dryRun.fileName().substring(NAME_PREFIX.length()), realKind());
+            return dryRun.withNameAndKind(dryRun.fileName().substring(NAME_PREFIX.length()), realKind());
         }
 
         private TransferKind realKind() {
@@ -313,7 +313,7 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public Duration offerTime(Duration keep) {
+        public Duration offerDuration(Duration keep) {
             return Duration.ZERO;
         }
 

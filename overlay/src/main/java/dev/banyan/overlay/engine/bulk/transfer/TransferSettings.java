@@ -52,7 +52,7 @@ public record TransferSettings(
     private static final long WINDOW_BYTES_MIN = 1L << 20;
 
     /** A window grows to at most the JVM's direct memory divided by this number. */
-    private static final int MEMORY_WINDOWS = 32;
+    private static final int MEMORY_DIVISOR = 32;
 
     private static final int REQUEST_WINDOW = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -69,11 +69,11 @@ public record TransferSettings(
     public static TransferSettings from(Section bulk, long memoryBytes) {
         double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies", 0);
         if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
-            throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
+            throw bulk.invalid("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
         }
         return new TransferSettings(
                 bulk.bytesBetween(WINDOW_BYTES_MIN, WINDOW_BYTES_MAX, "window"),
-                Math.min(WINDOW_BYTES_MAX, memoryBytes / MEMORY_WINDOWS),
+                Math.min(WINDOW_BYTES_MAX, memoryBytes / MEMORY_DIVISOR),
                 // A shorter timeout replaces a failed upstream sooner. The timeout should exceed the round trip, to
                 // avoid needless changes of upstream.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),

@@ -17,7 +17,7 @@ final class TransferState {
     /** The timeout for silence on a stripe is at least this multiple of the stripe's recent interval between chunks. */
     private static final int TIMEOUT_GAP_FACTOR = 3;
 
-    private static final int GAP_DECAY = 8;
+    private static final int GAP_DECAY_DIVISOR = 8;
     /**
      * The upper limit of a measured interval between chunks. A longer interval indicates a stalled peer rather than a
      * slow link. The limit exceeds the time that the largest chunk takes at 2 Mbit/s.
@@ -28,9 +28,9 @@ final class TransferState {
     TransferHeader header;
 
     final StreamEnd end = new StreamEnd(this);
-    final SiteBorder border = new SiteBorder(this);
-    final SiteAllowance inbound = new SiteAllowance(this, true);
-    final SiteAllowance outbound = new SiteAllowance(this, false);
+    final CrossSitePolicy crossSite = new CrossSitePolicy(this);
+    final SiteAllowance inboundAllowance = new SiteAllowance(this, true);
+    final SiteAllowance outboundAllowance = new SiteAllowance(this, false);
     final SendLoad load = new SendLoad(this);
     final FreshChunks fresh = new FreshChunks(this);
     final Puller puller = new Puller(this);
@@ -44,9 +44,9 @@ final class TransferState {
 
     final BulkPeers links = new BulkPeers();
     /** The peers that were disconnected for corrupt chunks or protocol violations; used only as a last resort. */
-    final TreeSet<NodeId> atFault = new TreeSet<>();
+    final TreeSet<NodeId> faultyPeers = new TreeSet<>();
     /** The chunks to request again after a corrupt copy or a failed request, each with the link that failed. */
-    final TreeMap<Integer, Integer> refetch = new TreeMap<>();
+    final TreeMap<Integer, Integer> chunksToRetry = new TreeMap<>();
 
     final Counters counters = new Counters();
     private final Effects<TransferEffect> effects = new Effects<>();
@@ -56,7 +56,7 @@ final class TransferState {
     BulkPeer[] upstreams;
 
     private @Nullable BitSet[] stripeChunks;
-    /** When the upstream of each stripe was last active; see {@link #arrived} and {@link #active}. */
+    /** When the upstream of each stripe was last active; see {@link #recordUpstreamArrival} and {@link #restartSilenceTimeout}. */
     long[] activeNanos;
     /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
     long[] arrivalNanos;
@@ -79,7 +79,7 @@ final class TransferState {
     boolean recovering;
 
     /** Whether this node can forward chunks to other members: it accepts children, and others can connect to it. */
-    boolean relays = true;
+    boolean canRelay = true;
 
     /**
      * An odd number that differs between members. {@link Puller} hashes chunk indexes by multiplying them by this
@@ -126,13 +126,13 @@ final class TransferState {
         return nanos;
     }
 
-    void endsAt(TransferHeader exact) {
+    void setExactLength(TransferHeader exact) {
         header = exact;
         Arrays.fill(stripeChunks, null);
-        chunks.endsAt(exact);
-        refetch.tailMap(exact.chunkCount(), true).clear();
-        links.values().forEach(link -> link.endsAt(exact.chunkCount()));
-        puller.reconsider();
+        chunks.setExactLength(exact);
+        chunksToRetry.tailMap(exact.chunkCount(), true).clear();
+        links.values().forEach(link -> link.truncateTo(exact.chunkCount()));
+        puller.recomputeWanted();
     }
 
     /** Whether this node has stored all chunks and holds all pages, so that it can serve the whole file. */
@@ -177,9 +177,9 @@ final class TransferState {
         return false;
     }
 
-    void arrived(int stripe) {
+    void recordUpstreamArrival(int stripe) {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
-        gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
+        gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY_DIVISOR);
         activeNanos[stripe] = nowNanos;
         arrivalNanos[stripe] = nowNanos;
     }
@@ -188,14 +188,14 @@ final class TransferState {
      * Returns the timeout for silence on a stripe. It is at least {@code leastNanos}, and grows with the interval
      * between chunks to allow for slow links and large chunks.
      */
-    long timeoutNanos(int stripe, long leastNanos) {
+    long silenceTimeoutNanos(int stripe, long leastNanos) {
         // Before its first chunk, a stripe uses the longest interval of the others.
         long gap = gapNanos[stripe] == 0 ? longestGapNanos() : gapNanos[stripe];
         return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * gap);
     }
 
     /** Returns the longest timeout of all stripes, and at least {@code leastNanos}. */
-    long timeoutNanos(long leastNanos) {
+    long silenceTimeoutNanos(long leastNanos) {
         return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * longestGapNanos());
     }
 
@@ -211,7 +211,7 @@ final class TransferState {
      * Restarts the timeout for silence on the stripes of which the link is the upstream. Called when the peer has sent
      * data, or has had too little credit to do so.
      */
-    void active(BulkPeer link) {
+    void restartSilenceTimeout(BulkPeer link) {
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
                 activeNanos[stripe] = nowNanos;
@@ -259,12 +259,12 @@ final class TransferState {
     }
 
     /** Returns the number of chunks of the stripe that the peer is known to have. */
-    int heldBy(BulkPeer link, int stripe) {
-        return link.offersOf(stripeChunks(stripe));
+    int peerChunkCount(BulkPeer link, int stripe) {
+        return link.offeredCount(stripeChunks(stripe));
     }
 
     /** Returns the number of chunks of the stripe that this node has verified. */
-    int held(int stripe) {
+    int ownChunkCount(int stripe) {
         return ofStripe(chunks.verified(), stripe).cardinality();
     }
 
@@ -337,13 +337,13 @@ final class TransferState {
     }
 
     /** Sends a have-map. A pure relay lists the chunks that it does not want, instead of those that it has. */
-    void sendMap(BulkPeer link) {
+    void sendHaveMap(BulkPeer link) {
         BitSet map = (BitSet) chunks.verified().clone();
         if (pureRelay) {
             map.set(0, header.chunkCount());
-            link.wanted.clear();
-            link.wanted.or(wantedFrom(link));
-            map.andNot(link.wanted);
+            link.wantedFromPeer.clear();
+            link.wantedFromPeer.or(wantedFrom(link));
+            map.andNot(link.wantedFromPeer);
         }
         link.unreported.clear();
         end.sendTo(link);
@@ -382,26 +382,29 @@ final class TransferState {
         int bytes = header.chunkLength(index);
         boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
         load.sending(link);
-        link.downstream.sending(index, isPulled ? 0 : bytes);
+        link.downstream.markSending(index, isPulled ? 0 : bytes);
         link.peerHas.set(index);
         link.unreported.clear(index);
-        fresh.heldBy(link, index);
+        fresh.markHeldBy(link, index);
         counters.sentBytes += bytes;
         emit(new TransferEffect.SendChunk(link.number, index));
     }
 
-    boolean serves(BulkPeer link) {
-        return link.sharesLoad
+    boolean servesPullsOf(BulkPeer link) {
+        return link.canExchangePulls
                 && header.kind().sendsChunks()
-                && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
+                && (isSource ? fresh.allowsPulls(link) : canRelay && !pureRelay);
     }
 
     /** Whether the peer is a source that deals to this node, and so needs credit even if it is not an upstream. */
-    boolean isDealer(BulkPeer link) {
-        return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
+    boolean isDealingSource(BulkPeer link) {
+        return link.toSource
+                && link.isPulling()
+                && canRelay
+                && !puller.stripes().isEmpty();
     }
 
-    boolean isOwed(int index) {
+    boolean isAwaitedByPeer(int index) {
         for (BulkPeer link : links.values()) {
             if (link.downstream.needs(index) || (link.isPulling() && !pureRelay && link.pullQueue.containsKey(index))) {
                 return true;
@@ -416,7 +419,7 @@ final class TransferState {
      */
     BitSet wantedFrom(BulkPeer link) {
         BitSet wanted = chunks.lacking();
-        wanted.and(neededByReceivers(link));
+        wanted.and(neededByDownstreams(link));
         return wanted;
     }
 
@@ -424,10 +427,10 @@ final class TransferState {
      * Returns the chunks that downstream peers other than {@code leftOut} lack in the stripes that this node pushes to
      * them.
      */
-    BitSet neededByReceivers(@Nullable BulkPeer leftOut) {
+    BitSet neededByDownstreams(@Nullable BulkPeer leftOut) {
         BitSet needed = new BitSet();
         for (BulkPeer link : links.values()) {
-            if (link != leftOut && link.mapReceived && link.downstream.isOn()) {
+            if (link != leftOut && link.haveMapReceived && link.downstream.isPushing()) {
                 BitSet lacking = (BitSet)
                         link.downstream.ofPushedStripes(header.chunkCount()).clone();
                 lacking.andNot(link.peerHas);
@@ -437,17 +440,17 @@ final class TransferState {
         return needed;
     }
 
-    void close(BulkPeer link, TransferEffect.CloseCause cause, String reason) {
+    void closeLink(BulkPeer link, TransferEffect.CloseCause cause, String reason) {
         emit(new TransferEffect.CloseLink(link.number, cause, reason));
         if (cause.isPeersFault()) {
-            atFault.add(link.peer);
+            faultyPeers.add(link.peer);
         }
         remove(link);
     }
 
-    void protocolError(BulkPeer link, String reason) {
+    void closeForProtocolError(BulkPeer link, String reason) {
         counters.protocolErrors++;
-        close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error from " + link.peer + ": " + reason);
+        closeLink(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error from " + link.peer + ": " + reason);
     }
 
     /** Removes a link, and queues its outstanding requests for a retry. */
@@ -458,18 +461,18 @@ final class TransferState {
                 upstreams[stripe] = null;
             }
         }
-        takeBackRequests(link);
-        fresh.lost(link);
-        puller.reconsider();
+        requeueRequests(link);
+        fresh.onLinkClosed(link);
+        puller.recomputeWanted();
     }
 
     /**
      * Instructs a peer to stop sending and to return its unused credit. Its outstanding requests are queued for a
      * retry.
      */
-    void stop(BulkPeer link) {
-        link.stopsDue++;
-        takeBackRequests(link);
+    void stopPeer(BulkPeer link) {
+        link.unconfirmedStops++;
+        requeueRequests(link);
         send(link, new BulkFrame.Upstream(StripeSet.NONE));
     }
 
@@ -477,22 +480,22 @@ final class TransferState {
      * Reclaims the credit of a neighbour that pushes no chunks to this node, so that the credit can be granted to other
      * peers.
      */
-    void settle(@Nullable BulkPeer link) {
-        if (link != null && !isUpstream(link) && !isDealer(link) && link.stopsDue == 0) {
-            stop(link);
+    void reclaimCredit(@Nullable BulkPeer link) {
+        if (link != null && !isUpstream(link) && !isDealingSource(link) && link.unconfirmedStops == 0) {
+            stopPeer(link);
         }
     }
 
-    private void takeBackRequests(BulkPeer link) {
+    private void requeueRequests(BulkPeer link) {
         List<Integer> indexes = new ArrayList<>();
-        chunks.asked().forEach((index, asked) -> {
+        chunks.requests().forEach((index, asked) -> {
             if (asked.link() == link.number) {
                 indexes.add(index);
             }
         });
         for (int index : indexes) {
             chunks.cancelRequest(index);
-            refetch.put(index, link.number);
+            chunksToRetry.put(index, link.number);
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Truncates and sanitises text from a peer or a file before it is included in a message. */
 public final class UntrustedText {
-    /** Maximum length of the text that {@link #reason} returns, in characters. */
+    /** Maximum length of the text that {@link #sanitiseReason} returns, in characters. */
     static final int REASON_CHARS_MAX = 200;
 
     private static final int QUOTED_CHARS_MAX = 80;
@@ -28,7 +28,7 @@ public final class UntrustedText {
      * the whole text if necessary. Each abbreviation removes the middle rather than the end, because an error message
      * usually ends with the cause.
      */
-    public static String reason(String text) {
+    public static String sanitiseReason(String text) {
         String shown = printable(text, text.length());
         return shown.length() <= REASON_CHARS_MAX
                 ? shown

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpstreamChoice {
     private static final int NO_LINK = -1;
-    private static final int LAST_CHOICE = 3;
+    private static final int LOWEST_PREFERENCE = 3;
     /**
      * Replaces the factors of both {@link #parentTimeoutNanos} and {@link #sourceTimeoutNanos} until this node has its
      * first chunk. With the default setting, the timeout lets a chunk travel 64 hops of 45 ms each.
@@ -35,7 +35,7 @@ final class UpstreamChoice {
     /** Maximum number of times that the idle timeout for a {@link PureRelay} is doubled. */
     private static final int DOUBLINGS_MAX = 5;
 
-    /** With at most this many recipients, a stripe that {@linkplain #hasFailed has failed} has no grace period. */
+    /** With at most this many recipients, a stripe that {@linkplain #hasStripeFailed has failed} has no grace period. */
     private static final int FEW_RECIPIENTS = 64;
     /**
      * The grace period grows by one {@code plan-patience} for every this many recipients beyond {@link
@@ -46,7 +46,7 @@ final class UpstreamChoice {
     private static final int MAX_GRACE_FACTOR = 30;
 
     /**
-     * The shortest grace period for a stripe that has not {@linkplain #hasFailed failed}, in a transfer that uses a
+     * The shortest grace period for a stripe that has not {@linkplain #hasStripeFailed failed}, in a transfer that uses a
      * plan and has more than one recipient. It allows for busy machines: with nine nodes on two processors, plans and
      * links are delayed by 5 s.
      */
@@ -58,9 +58,9 @@ final class UpstreamChoice {
          * The number of the link on which the planned parent was last chosen as the upstream, or {@link
          * #NO_LINK}. If another link is the upstream now, the stripe has <em>abandoned</em> its planned parent.
          */
-        int takenAsPlanned = NO_LINK;
+        int plannedParentLink = NO_LINK;
         /** The earliest time at which the stripe may return to the planned parent that it has abandoned. */
-        long returnsNanos;
+        long mayReturnFromNanos;
         /**
          * The number of the stripe's chunks that the planned parent had at the last call of {@link #postponeReturn}.
          * {@link #ownCountAtCheck} is the number that this node had then.
@@ -72,14 +72,14 @@ final class UpstreamChoice {
          * The earliest time at which the stripe, after losing its upstream, may be taken from the source although the
          * plan names another parent.
          */
-        long sourceNanos;
+        long sourceAllowedFromNanos;
         /** Whether the stripe had an upstream at the last update. */
-        boolean served;
+        boolean hadUpstream;
         /**
          * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive upstreams before it
          * that delivered nothing.
          */
-        long takenNanos;
+        long upstreamChosenNanos;
 
         int silentUpstreamCount;
 
@@ -91,35 +91,35 @@ final class UpstreamChoice {
     final ReadBacklog backlog = new ReadBacklog();
 
     private final TransferState state;
-    private final Optional<NodeId> learntFrom;
+    private final Optional<NodeId> announcer;
     private final CatchUp catchUp;
     private History[] histories;
 
     private boolean begun;
     private boolean hadPlan;
     private long planDeadlineNanos;
-    private long graceNanos;
+    private long failedGraceNanos;
     private long busyGraceNanos;
     private long graceBeganNanos;
 
-    UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
+    UpstreamChoice(TransferState state, Optional<NodeId> announcer) {
         this.state = state;
-        this.learntFrom = learntFrom;
+        this.announcer = announcer;
         long timeoutNanos = state.settings.planPatience().toNanos();
         this.catchUp = new CatchUp(
                 state,
-                learntFrom.equals(Optional.of(state.header.source())),
+                announcer.equals(Optional.of(state.header.source())),
                 SOURCE_TIMEOUT_FACTOR * timeoutNanos,
                 BUSY_GRACE_FACTOR * timeoutNanos);
         this.histories = History.forStripes(state.stripeCount());
     }
 
-    void recipients(int count) {
+    void setRecipientCount(int count) {
         int factor = Math.min(MAX_GRACE_FACTOR, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_GRACE_STEP);
         long timeoutNanos = state.header.isPlanned() && count > 1
                 ? state.settings.planPatience().toNanos()
                 : 0;
-        graceNanos = factor * timeoutNanos;
+        failedGraceNanos = factor * timeoutNanos;
         busyGraceNanos = Math.max(factor, BUSY_GRACE_FACTOR) * timeoutNanos;
     }
 
@@ -128,10 +128,10 @@ final class UpstreamChoice {
      * source is the planned parent. In a large group, or on busy machines, the plan and the first chunks take many
      * seconds to reach all members. The source's tree neighbours would meanwhile each take a whole copy from the
      * source, and slow down the stripes that all other members wait for. Each chunk from the stripe's upstream restarts
-     * the grace period, which therefore ends only when the stripe stalls. {@link #recipients} sets the period's length. For a
+     * the grace period, which therefore ends only when the stripe stalls. {@link #setRecipientCount} sets the period's length. For a
      * transfer that uses no plan, {@link CatchUp} sets the grace period.
      */
-    boolean sparesSource(int stripe) {
+    boolean isInGracePeriod(int stripe) {
         return state.nowNanos < graceEndsNanos(stripe);
     }
 
@@ -139,7 +139,7 @@ final class UpstreamChoice {
         if (!state.header.isPlanned()) {
             return catchUp.graceEndsNanos();
         }
-        long nanos = hasFailed(stripe) ? graceNanos : busyGraceNanos;
+        long nanos = hasStripeFailed(stripe) ? failedGraceNanos : busyGraceNanos;
         return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.arrivalNanos[stripe]) + nanos;
     }
 
@@ -148,7 +148,7 @@ final class UpstreamChoice {
      * sent a corrupt chunk, or the plan names no parent. Silence is not evidence, because the upstream may only be
      * paused. A closed link is not evidence either, because the plan then provides a backup parent.
      */
-    private boolean hasFailed(int stripe) {
+    private boolean hasStripeFailed(int stripe) {
         BulkPeer current = state.upstreams[stripe];
         return (current != null && (current.pureRelay || current.badChunks > 0))
                 || (hasPlan() && state.plannedParents.get(stripe).isEmpty());
@@ -200,17 +200,17 @@ final class UpstreamChoice {
             if (current != null && !state.pureRelay) {
                 state.upstreams[stripe] = null;
             }
-            histories[stripe].served = false;
+            histories[stripe].hadUpstream = false;
             if (state.puller.stripes().has(stripe)) {
                 // The stripe is now pulled. Treat its planned parent as not yet tried, and restart the grace period
                 // whenever the pulls make progress. If the pulls stall, the stripe then returns to that parent instead
                 // of switching to the source.
-                histories[stripe].takenAsPlanned = NO_LINK;
+                histories[stripe].plannedParentLink = NO_LINK;
                 graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
             }
             return;
         }
-        if (state.pureRelay && current != null && !histories[stripe].served) {
+        if (state.pureRelay && current != null && !histories[stripe].hadUpstream) {
             // The stripe needed no chunks until now, so the upstream's silence does not count as idle time.
             state.activeNanos[stripe] = state.nowNanos;
         }
@@ -220,21 +220,21 @@ final class UpstreamChoice {
         if (better == null) {
             better = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
         }
-        better = catchUp.upstream(current, better == null ? current : better);
+        better = catchUp.overrideUpstream(current, better == null ? current : better);
         if (better != null && better != current) {
-            if (current != null && histories[stripe].takenAsPlanned == current.number) {
+            if (current != null && histories[stripe].plannedParentLink == current.number) {
                 postponeReturn(stripe, current);
             }
-            histories[stripe].silentUpstreamCount = state.activeNanos[stripe] > histories[stripe].takenNanos
+            histories[stripe].silentUpstreamCount = state.activeNanos[stripe] > histories[stripe].upstreamChosenNanos
                     ? 0
                     : histories[stripe].silentUpstreamCount + 1;
-            histories[stripe].takenNanos = state.nowNanos;
+            histories[stripe].upstreamChosenNanos = state.nowNanos;
             state.upstreams[stripe] = better;
             state.activeNanos[stripe] = state.nowNanos;
             state.counters.upstreamChanges++;
             adjustRetries(better, stripe);
         }
-        histories[stripe].served = state.upstreams[stripe] != null;
+        histories[stripe].hadUpstream = state.upstreams[stripe] != null;
     }
 
     /**
@@ -243,15 +243,15 @@ final class UpstreamChoice {
      * corrupt copy of it, so such a chunk must still be requested, from the upstream or another peer.
      */
     private void adjustRetries(BulkPeer upstream, int stripe) {
-        state.refetch
+        state.chunksToRetry
                 .entrySet()
                 .removeIf(chunk -> state.stripeOf(chunk.getKey()) == stripe
                         && chunk.getValue() != upstream.number
                         && !upstream.corrupt.get(chunk.getKey()));
         upstream.corrupt.stream()
                 .filter(index -> state.stripeOf(index) == stripe && state.chunks.lacks(index))
-                .filter(index -> !state.chunks.asked().containsKey(index))
-                .forEach(index -> state.refetch.putIfAbsent(index, upstream.number));
+                .filter(index -> !state.chunks.requests().containsKey(index))
+                .forEach(index -> state.chunksToRetry.putIfAbsent(index, upstream.number));
     }
 
     /**
@@ -259,11 +259,12 @@ final class UpstreamChoice {
      * may provide another parent, and the source should not send chunks twice while this node connects to that parent.
      */
     private void noteUpstreamLoss(int stripe, @Nullable BulkPeer current) {
-        if (histories[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(histories[stripe].takenAsPlanned)) {
-            histories[stripe].takenAsPlanned = NO_LINK;
+        if (histories[stripe].plannedParentLink != NO_LINK
+                && !state.links.containsKey(histories[stripe].plannedParentLink)) {
+            histories[stripe].plannedParentLink = NO_LINK;
         }
-        if (current == null && histories[stripe].served && hasPlan()) {
-            histories[stripe].sourceNanos = planTimeoutFromNow();
+        if (current == null && histories[stripe].hadUpstream && hasPlan()) {
+            histories[stripe].sourceAllowedFromNanos = planTimeoutFromNow();
         }
     }
 
@@ -279,7 +280,7 @@ final class UpstreamChoice {
         if (stripes.isEmpty() || previous.overlaps(state.puller.stripes())) {
             link.stoppedStripes = link.isDraining() ? StripeSet.ALL : previous;
             link.stoppedNanos = state.nowNanos;
-            state.stop(link);
+            state.stopPeer(link);
         }
         if (stripes.isEmpty()) {
             return;
@@ -287,28 +288,28 @@ final class UpstreamChoice {
         boolean addsStripes = stripes.count() != previous.count() || (stripes.stripes() & ~previous.stripes()) != 0;
         if (addsStripes && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
             // Without a have-map, the new upstream would push chunks that this node already has.
-            state.sendMap(link);
+            state.sendHaveMap(link);
         }
         state.send(link, new BulkFrame.Upstream(stripes));
     }
 
     /** Returns the next timeout that could change an upstream, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
-        long next = state.border.nextWakeNanos();
+        long next = state.crossSite.nextWakeNanos();
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < planDeadlineNanos;
             if (waits && needsUpstream(stripe)) {
                 next = Math.min(next, planDeadlineNanos);
             }
             BulkPeer current = state.upstreams[stripe];
-            if (current == null && histories[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
-                next = Math.min(next, histories[stripe].sourceNanos);
+            if (current == null && histories[stripe].sourceAllowedFromNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, histories[stripe].sourceAllowedFromNanos);
             }
-            if (begun && sparesSource(stripe) && needsUpstream(stripe)) {
+            if (begun && isInGracePeriod(stripe) && needsUpstream(stripe)) {
                 next = Math.min(next, graceEndsNanos(stripe));
             }
-            if (histories[stripe].returnsNanos > state.nowNanos && needsUpstream(stripe)) {
-                next = Math.min(next, histories[stripe].returnsNanos);
+            if (histories[stripe].mayReturnFromNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, histories[stripe].mayReturnFromNanos);
             }
             if (current != null && state.links.size() > 1 && needsUpstream(stripe)) {
                 next = Math.min(next, nextIdleNanos(stripe, current));
@@ -355,9 +356,11 @@ final class UpstreamChoice {
      * be queued behind its other stripes on the same link.
      */
     private long excusedUntilNanos(int stripe, BulkPeer current) {
-        long linkIdleNanos = current.pushedNanos + idleNanos(stripe, current);
+        long linkIdleNanos = current.lastPushArrivalNanos + idleNanos(stripe, current);
         boolean isQueued = linkIdleNanos > state.nowNanos && !offersNothing(stripe, current);
-        return isQueued ? Math.max(linkIdleNanos, backlog.endsNanos()) : backlog.endsNanos();
+        return isQueued
+                ? Math.max(linkIdleNanos, backlog.silenceExcusedUntilNanos())
+                : backlog.silenceExcusedUntilNanos();
     }
 
     /**
@@ -381,7 +384,7 @@ final class UpstreamChoice {
     }
 
     private boolean offersNothing(int stripe, BulkPeer link) {
-        return link.offersOf(state.ofStripe(state.chunks.missing(), stripe)) == 0;
+        return link.offeredCount(state.ofStripe(state.chunks.missing(), stripe)) == 0;
     }
 
     /**
@@ -389,7 +392,8 @@ final class UpstreamChoice {
      * has them, so its timeout doubles for each preceding upstream that delivered nothing.
      */
     private long idleNanos(int stripe, BulkPeer current) {
-        long nanos = state.timeoutNanos(stripe, state.settings.upstreamIdle().toNanos());
+        long nanos =
+                state.silenceTimeoutNanos(stripe, state.settings.upstreamIdle().toNanos());
         return current.pureRelay
                 ? Backoff.doubled(nanos, Math.min(DOUBLINGS_MAX, histories[stripe].silentUpstreamCount))
                 : nanos;
@@ -415,7 +419,7 @@ final class UpstreamChoice {
     }
 
     private long scaledTimeoutNanos(int count) {
-        return (state.chunks.hasNone() ? FIRST_CHUNK_TIMEOUT_FACTOR : count)
+        return (state.chunks.hasReceivedNothing() ? FIRST_CHUNK_TIMEOUT_FACTOR : count)
                 * state.settings.planPatience().toNanos();
     }
 
@@ -425,7 +429,7 @@ final class UpstreamChoice {
      * should send each chunk once, and other peers usually receive a missing chunk soon.
      */
     boolean mayUseSource(int stripe) {
-        return !sparesSource(stripe)
+        return !isInGracePeriod(stripe)
                 && (!hasPlan() || state.nowNanos - state.activeNanos[stripe] >= sourceTimeoutNanos());
     }
 
@@ -434,7 +438,7 @@ final class UpstreamChoice {
      * replacing its own upstream.
      */
     private boolean isWaitingPlannedParent(int stripe, BulkPeer current) {
-        return histories[stripe].takenAsPlanned == current.number && offersNothing(stripe, current);
+        return histories[stripe].plannedParentLink == current.number && offersNothing(stripe, current);
     }
 
     private boolean needsUpstream(int stripe) {
@@ -447,31 +451,31 @@ final class UpstreamChoice {
     /**
      * Returns the upstream that follows from the plan, or null for no change. That is the planned parent if it has not
      * been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A peer in this node's site
-     * is returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
+     * is returned instead if the planned parent is remote and {@link CrossSitePolicy#localAlternative} finds such a peer, or if the
      * planned parent is the source and {@link #neighbourAhead} finds one.
      */
     private @Nullable BulkPeer upstreamFromPlan(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = planned(stripe, current);
         BulkPeer holder = planned != null && planned.remote
-                ? state.border.holder(stripe, current, current != null && isIdle(stripe, current))
+                ? state.crossSite.localAlternative(stripe, current, current != null && isIdle(stripe, current))
                 : null;
         if (holder != null) {
             // The stripe must return to the planned parent as soon as the peer in this site has no more chunks to
             // offer.
-            histories[stripe].takenAsPlanned = NO_LINK;
+            histories[stripe].plannedParentLink = NO_LINK;
             return holder;
         }
         if (planned == null || planned == current) {
             return null;
         }
-        if (histories[stripe].takenAsPlanned == planned.number && !shouldReturnToPlanned(stripe, current, planned)) {
+        if (histories[stripe].plannedParentLink == planned.number && !shouldReturnToPlanned(stripe, current, planned)) {
             return null;
         }
         BulkPeer ahead = planned.toSource ? neighbourAhead(stripe, current) : null;
         if (ahead != null) {
             return ahead == current ? null : ahead;
         }
-        histories[stripe].takenAsPlanned = planned.number;
+        histories[stripe].plannedParentLink = planned.number;
         return planned;
     }
 
@@ -487,18 +491,20 @@ final class UpstreamChoice {
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current != null) {
-            boolean canSupply = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
+            boolean canSupply = current.isUsable() && current.offeredCount(missing) > 0 && !isIdle(stripe, current);
             return canSupply && !current.toSource && !current.remote ? current : null;
         }
         List<BulkPeer> others = state.links.values().stream()
                 .filter(link -> link.isUsable() && !link.toSource && !link.remote && !link.isLeaf())
                 .toList();
-        int most =
-                others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
+        int most = others.stream()
+                .mapToInt(link -> link.offeredCount(missing))
+                .max()
+                .orElse(0);
         // The source has a different child in each stripe, and all of these children may be choosing a neighbour now.
         // Choose by stripe number, so that they use different neighbours.
         List<BulkPeer> ahead = others.stream()
-                .filter(link -> most > 0 && 2 * link.offersOf(missing) >= most)
+                .filter(link -> most > 0 && 2 * link.offeredCount(missing) >= most)
                 .toList();
         return ahead.isEmpty() ? null : ahead.get(stripe % ahead.size());
     }
@@ -511,11 +517,11 @@ final class UpstreamChoice {
      * with this node.
      */
     private boolean shouldReturnToPlanned(int stripe, @Nullable BulkPeer current, BulkPeer planned) {
-        if (current == null || state.nowNanos < histories[stripe].returnsNanos) {
+        if (current == null || state.nowNanos < histories[stripe].mayReturnFromNanos) {
             return false;
         }
-        boolean canSupply = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
-                || ((current.toSource || current.remote) && keepsUp(stripe, planned));
+        boolean canSupply = planned.offeredCount(state.ofStripe(state.chunks.missing(), stripe)) > 0
+                || ((current.toSource || current.remote) && isParentCatchingUp(stripe, planned));
         if (!canSupply) {
             postponeReturn(stripe, planned);
         }
@@ -523,9 +529,9 @@ final class UpstreamChoice {
     }
 
     private void postponeReturn(int stripe, BulkPeer planned) {
-        histories[stripe].returnsNanos = planTimeoutFromNow();
-        histories[stripe].parentCountAtCheck = state.heldBy(planned, stripe);
-        histories[stripe].ownCountAtCheck = state.held(stripe);
+        histories[stripe].mayReturnFromNanos = planTimeoutFromNow();
+        histories[stripe].parentCountAtCheck = state.peerChunkCount(planned, stripe);
+        histories[stripe].ownCountAtCheck = state.ownChunkCount(stripe);
     }
 
     /**
@@ -533,9 +539,9 @@ final class UpstreamChoice {
      * {@link #postponeReturn}, the parent must have gained at least half as many chunks as this node, and at least half the
      * number by which the parent still trails this node. The result is false if the parent takes the stripe from this node.
      */
-    private boolean keepsUp(int stripe, BulkPeer planned) {
-        int theirs = state.heldBy(planned, stripe);
-        int own = state.held(stripe);
+    private boolean isParentCatchingUp(int stripe, BulkPeer planned) {
+        int theirs = state.peerChunkCount(planned, stripe);
+        int own = state.ownChunkCount(stripe);
         int gained = theirs - histories[stripe].parentCountAtCheck;
         boolean fast =
                 gained > 0 && 2 * gained >= own - histories[stripe].ownCountAtCheck && own - theirs <= 2 * gained;
@@ -573,27 +579,28 @@ final class UpstreamChoice {
         }
         BitSet missing = null;
         BulkPeer relay = null;
-        BulkPeer likely = null;
+        BulkPeer announcerOrParent = null;
         for (BulkPeer link : linksByPreference()) {
-            if (link.toSource && (state.nowNanos < histories[stripe].sourceNanos || sparesSource(stripe))) {
+            if (link.toSource
+                    && (state.nowNanos < histories[stripe].sourceAllowedFromNanos || isInGracePeriod(stripe))) {
                 continue;
             }
-            if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
+            if (isExcludedRemote(stripe, link) || isAvoidedLeaf(stripe, link)) {
                 continue;
             }
             if (isAnnouncerOrParent(link)) {
                 if (!hasPlan()) {
                     return link;
                 }
-                likely = likely == null ? link : likely;
+                announcerOrParent = announcerOrParent == null ? link : announcerOrParent;
             }
             missing = missing == null ? state.ofStripe(state.chunks.missing(), stripe) : missing;
-            if (link.offersOf(missing) > 0) {
+            if (link.offeredCount(missing) > 0) {
                 return link;
             }
             relay = relay == null && link.pureRelay ? link : relay;
         }
-        return likely != null ? likely : relay;
+        return announcerOrParent != null ? announcerOrParent : relay;
     }
 
     /**
@@ -607,22 +614,22 @@ final class UpstreamChoice {
     private @Nullable BulkPeer replacementFor(int stripe, BulkPeer current) {
         boolean isCycle = waitsForThisNode(stripe, current);
         if (!isCycle && !isIdle(stripe, current)) {
-            return hasPlan() || sparesSource(stripe) ? null : announcerInsteadOf(stripe, current);
+            return hasPlan() || isInGracePeriod(stripe) ? null : announcerInsteadOf(stripe, current);
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
-        boolean holdsBack = current.offersOf(missing) > 0;
-        int offersThreshold = holdsBack || isCycle ? 0 : state.settings.requestWindow();
+        boolean withholdsChunks = current.offeredCount(missing) > 0;
+        int offersThreshold = withholdsChunks || isCycle ? 0 : state.settings.requestWindow();
         boolean canRequestInstead = false;
         BulkPeer relay = null;
         for (BulkPeer link : linksByPreference()) {
-            if (link.toSource && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
+            if (link.toSource && (withholdsChunks ? isInGracePeriod(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
             // A second link to the same peer would only repeat the chunks in flight.
-            if (link.peer.equals(current.peer) || isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
+            if (link.peer.equals(current.peer) || isExcludedRemote(stripe, link) || isAvoidedLeaf(stripe, link)) {
                 continue;
             }
-            int offers = link.offersOf(missing);
+            int offers = link.offeredCount(missing);
             if (offers > offersThreshold) {
                 return link;
             }
@@ -640,28 +647,28 @@ final class UpstreamChoice {
      */
     private @Nullable BulkPeer announcerInsteadOf(int stripe, BulkPeer current) {
         for (BulkPeer link : state.links.values()) {
-            if (link != current && link.isUsable() && preference(link) == 0 && !isBeyondBorder(stripe, link)) {
+            if (link != current && link.isUsable() && preference(link) == 0 && !isExcludedRemote(stripe, link)) {
                 BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
-                return current.offersOf(missing) == 0 && link.offersOf(missing) > 0 ? link : null;
+                return current.offeredCount(missing) == 0 && link.offeredCount(missing) > 0 ? link : null;
             }
         }
         return null;
     }
 
     /** Whether the peer does not relay, and is therefore avoided during the source's grace period. */
-    boolean isSparedLeaf(int stripe, BulkPeer link) {
-        return link.isLeaf() && sparesSource(stripe);
+    boolean isAvoidedLeaf(int stripe, BulkPeer link) {
+        return link.isLeaf() && isInGracePeriod(stripe);
     }
 
     /**
      * Whether the peer must not be used because it is remote. This applies only to a transfer that uses a plan. A
      * remote peer is excluded if it offers no chunks and is not a pure relay. Unless it is the planned parent or the
-     * current upstream, it is also excluded until the stripe has stalled for the timeout of {@link SiteBorder}.
+     * current upstream, it is also excluded until the stripe has stalled for the timeout of {@link CrossSitePolicy}.
      */
-    private boolean isBeyondBorder(int stripe, BulkPeer link) {
+    private boolean isExcludedRemote(int stripe, BulkPeer link) {
         return link.remote
                 && state.header.isPlanned()
-                && ((offersNothing(stripe, link) && !link.pureRelay) || !state.border.allows(stripe, link));
+                && ((offersNothing(stripe, link) && !link.pureRelay) || !state.crossSite.allows(stripe, link));
     }
 
     /**
@@ -669,7 +676,7 @@ final class UpstreamChoice {
      */
     private List<BulkPeer> linksByPreference() {
         List<BulkPeer> order = new ArrayList<>();
-        for (int preference = 0; preference <= LAST_CHOICE; preference++) {
+        for (int preference = 0; preference <= LOWEST_PREFERENCE; preference++) {
             for (BulkPeer link : state.links.values()) {
                 if (link.isUsable() && preference(link) == preference) {
                     order.add(link);
@@ -684,11 +691,11 @@ final class UpstreamChoice {
     }
 
     private boolean isAnnouncerOrParent(BulkPeer link) {
-        return isLearntFrom(link) || link.role == LinkRole.PARENT;
+        return isAnnouncer(link) || link.role == LinkRole.PARENT;
     }
 
-    private boolean isLearntFrom(BulkPeer link) {
-        return learntFrom.isPresent() && learntFrom.get().equals(link.peer);
+    private boolean isAnnouncer(BulkPeer link) {
+        return announcer.isPresent() && announcer.get().equals(link.peer);
     }
 
     /**
@@ -698,12 +705,12 @@ final class UpstreamChoice {
      * that sent invalid data rank last.
      */
     private int preference(BulkPeer link) {
-        if (state.atFault.contains(link.peer) || link.isLeaf()) {
-            return LAST_CHOICE;
+        if (state.faultyPeers.contains(link.peer) || link.isLeaf()) {
+            return LOWEST_PREFERENCE;
         }
         if (hasPlan()) {
             return link.toSource || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
         }
-        return isLearntFrom(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;
+        return isAnnouncer(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;
     }
 }

@@ -29,15 +29,15 @@ final class Absences {
      * The longest time that a broken link is assumed to go unnoticed. A notice of an absence therefore counts as
      * delivered to the parent if the link is still open this long after the notice was sent.
      */
-    private static final long DELIVERY_NANOS = 10_000_000_000L;
+    private static final long LINK_FAILURE_DETECTION_NANOS = 10_000_000_000L;
 
     /** The time after a partition for which logs keep more old bytes, so that returning members can catch up. */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
     /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
-    private static final long FAREWELL_NANOS = 300_000_000;
+    private static final long LEAVE_CONFIRMATION_NANOS = 300_000_000;
 
-    private static final int ROOTS_MAX = 64;
+    private static final int REMEMBERED_ROOTS_MAX = 64;
 
     /**
      * One member's absence.
@@ -54,21 +54,21 @@ final class Absences {
 
     private final LiveState state;
     private final LiveRoster roster;
-    private final Fetches fetches;
+    private final ArchiveFetches fetches;
     private final LinkedHashMap<NodeId, Absence> absent = new LinkedHashMap<>();
 
     /** At the root: the absent members that did not return before their deadline. */
     private final LinkedHashMap<NodeId, Absence> overdue = new LinkedHashMap<>();
 
-    private final LinkedHashMap<NodeId, Long> lossesSeen = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Long> lastLossNumberByRoot = new LinkedHashMap<>();
     private @Nullable Loss latestLoss;
     private RecoveryMessage.@Nullable Coverage coverage;
     private long coverageLossNanos = LiveState.NEVER;
     private long losses;
     private long lossNanos = LiveState.NEVER;
     private long rootSinceNanos;
-    private long reviewNanos = Long.MAX_VALUE;
-    private long farewellNanos = Long.MAX_VALUE;
+    private long nextReviewNanos = Long.MAX_VALUE;
+    private long leaveConfirmationDeadlineNanos = Long.MAX_VALUE;
     private long parentSinceNanos;
     private long pauseStartNanos = LiveState.NEVER;
     private long pauseEndNanos = LiveState.NEVER;
@@ -78,11 +78,11 @@ final class Absences {
 
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coverageLink;
-    private int ownEvictions;
+    private int ownEvictionCount;
     private boolean wasEvicted;
     private boolean leaving;
 
-    Absences(LiveState state, LiveRoster roster, Fetches fetches) {
+    Absences(LiveState state, LiveRoster roster, ArchiveFetches fetches) {
         this.state = state;
         this.roster = roster;
         this.fetches = fetches;
@@ -92,20 +92,22 @@ final class Absences {
         if (state.root) {
             dropDeliveredAbsences();
             rootSinceNanos = state.elapsedNanos();
-            reviewNanos = state.nowNanos;
-            noteFormerRootAbsent(state.self);
+            nextReviewNanos = state.nowNanos;
+            markFormerRootAbsent(state.self);
             return;
         }
         if (leaving) {
             return;
         }
-        roster.missingMembers().forEach(this::noteAbsent);
+        roster.missingMembers().forEach(this::markAbsent);
         long since = Stream.concat(absent.values().stream(), overdue.values().stream())
                 .mapToLong(Absence::sinceNanos)
                 .min()
                 .orElse(rootSinceNanos);
         overdue.clear();
-        long forgotten = state.archive.forgottenNanos >= since ? state.archive.forgottenNanos : LiveState.NEVER;
+        long forgotten = state.archive.newestWithdrawnArchivedNanos >= since
+                ? state.archive.newestWithdrawnArchivedNanos
+                : LiveState.NEVER;
         if (lossNanos >= rootSinceNanos) {
             // This node declared a loss while it was the root, but that loss interrupted only the subscriptions in its
             // own tree. Report the loss as a forgotten stream. If the new root was already the root of another tree at
@@ -113,7 +115,7 @@ final class Absences {
             forgotten = Math.max(forgotten, lossNanos);
         }
         absent.put(state.self, new Absence(since, forgotten, state.nowNanos));
-        state.involved = true;
+        state.mustReport = true;
         parent = null;
     }
 
@@ -125,7 +127,7 @@ final class Absences {
      * <p>A pause is ignored if this node has no coverage message, or if the pause is no longer than the setting {@code
      * banyan.live.orphan-grace}.
      */
-    void paused(long nanos) {
+    void processPaused(long nanos) {
         if (coverage == null || nanos <= state.settings.orphanGrace().toNanos()) {
             return;
         }
@@ -139,7 +141,7 @@ final class Absences {
     void leave() {
         leaving = true;
         if (state.root) {
-            farewellNanos = state.nowNanos + FAREWELL_NANOS;
+            leaveConfirmationDeadlineNanos = state.nowNanos + LEAVE_CONFIRMATION_NANOS;
         }
     }
 
@@ -148,9 +150,9 @@ final class Absences {
      * The root waits for the confirmation, because the tree protocol's own leave notice could otherwise reach the child
      * first, and the child would then report the root as absent.
      */
-    boolean awaitsFarewell() {
-        return farewellNanos != Long.MAX_VALUE
-                && state.links.values().stream().anyMatch(link -> link.covered && !link.knowsRootEnded);
+    boolean awaitsLeaveConfirmation() {
+        return leaveConfirmationDeadlineNanos != Long.MAX_VALUE
+                && state.links.values().stream().anyMatch(link -> link.hasReported && !link.confirmedRootLeaving);
     }
 
     /** Called before a link is removed. */
@@ -173,7 +175,7 @@ final class Absences {
      * root must interrupt all subscriptions. If it came from a parent, this node interrupts the topic's subscriptions in its
      * subtree.
      */
-    void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
+    void streamRefused(PeerLink link, LiveFrame.StreamAnnounced stream) {
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
             link.refusedStreams.add(stream.stream());
         }
@@ -187,11 +189,11 @@ final class Absences {
 
     /** Makes the root declare a loss, by reporting this node as an absent member that has forgotten a stream. */
     private void requestLoss() {
-        state.involved = true;
-        note(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
+        state.mustReport = true;
+        recordAbsence(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
     }
 
-    void evicted(List<Departed> members) {
+    void evictionsReceived(List<Departed> members) {
         int own = 0;
         for (Departed member : members) {
             if (member.cause() != Departed.Cause.STRUCK) {
@@ -200,13 +202,13 @@ final class Absences {
             if (member.member().equals(state.self)) {
                 own++;
             } else if (state.root) {
-                noteAbsent(member.member());
+                markAbsent(member.member());
             }
         }
         // Every new parent repeats the list of past evictions. This node has therefore been evicted again only if the
         // list names it more often than any earlier list did.
-        wasEvicted |= own > ownEvictions;
-        ownEvictions = Math.max(own, ownEvictions);
+        wasEvicted |= own > ownEvictionCount;
+        ownEvictionCount = Math.max(own, ownEvictionCount);
     }
 
     /**
@@ -215,7 +217,7 @@ final class Absences {
      * In that case, if this node has been evicted from the group, it interrupts the subscriptions in its subtree
      * itself.
      */
-    void synced(PeerLink from) {
+    void topicSynced(PeerLink from) {
         if (from != state.parent || state.root) {
             return;
         }
@@ -229,17 +231,17 @@ final class Absences {
         wasEvicted = false;
     }
 
-    private void noteAbsent(NodeId member) {
-        note(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
+    private void markAbsent(NodeId member) {
+        recordAbsence(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
     }
 
-    private void noteFormerRootAbsent(NodeId next) {
+    private void markFormerRootAbsent(NodeId next) {
         RecoveryMessage.Coverage known = coverage;
         if (known != null
                 && !known.root().equals(next)
                 && !known.root().equals(state.self)
                 && (!known.ended() || known.partial())) {
-            noteAbsent(known.root());
+            markAbsent(known.root());
         }
     }
 
@@ -247,10 +249,11 @@ final class Absences {
         long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
                 : state.elapsedNanos() - message.forgottenAgeNanos();
-        note(message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
+        recordAbsence(
+                message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
     }
 
-    private void note(NodeId member, Absence absence) {
+    private void recordAbsence(NodeId member, Absence absence) {
         dropDeliveredAbsences();
         Absence known = absent.getOrDefault(member, absence);
         Absence merged = new Absence(
@@ -266,56 +269,56 @@ final class Absences {
         // Schedule an immediate review only for a new absence. A review takes time in proportion to the group's size,
         // and after a change of root every member reports the same absence, that of the former root.
         if (absent.put(member, merged) == null) {
-            reviewNanos = state.nowNanos;
+            nextReviewNanos = state.nowNanos;
         }
-        reviewNanos = Math.min(reviewNanos, deadlineNanos(merged));
-        forward(member, merged);
+        nextReviewNanos = Math.min(nextReviewNanos, deadlineNanos(merged));
+        forwardToParent(member, merged);
     }
 
-    private void forward(NodeId member, Absence absence) {
+    private void forwardToParent(NodeId member, Absence absence) {
         if (parent != null && !state.root) {
             state.send(
                     parent,
                     new RecoveryMessage.Absent(
-                            member, state.age(absence.sinceNanos()), state.age(absence.forgottenNanos())));
+                            member, state.ageNanos(absence.sinceNanos()), state.ageNanos(absence.forgottenNanos())));
         }
     }
 
     private void dropDeliveredAbsences() {
-        if (parent != null && state.nowNanos - parentSinceNanos > DELIVERY_NANOS) {
-            absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > DELIVERY_NANOS);
+        if (parent != null && state.nowNanos - parentSinceNanos > LINK_FAILURE_DETECTION_NANOS) {
+            absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > LINK_FAILURE_DETECTION_NANOS);
         }
     }
 
     /** Called before a child's report is applied. */
-    void reporting(PeerLink child, LiveFrame.Report report) {
+    void beforeReport(PeerLink child, LiveFrame.Report report) {
         // Send the coverage message to a child that has just attached. Such a child's report starts with the record of
         // the child's own membership. This holds for the first report on a link, and also when a child returns to this
         // link because its link to a newer parent has closed.
-        if (!child.covered
+        if (!child.hasReported
                 || (!report.memberRecords().isEmpty()
                         && report.memberRecords().get(0).node().equals(child.peer))) {
-            child.covered = true;
+            child.hasReported = true;
             sendCoverage(child);
             sendLatestLoss(child);
         }
         if (!report.memberRecords().isEmpty() && !(absent.isEmpty() && overdue.isEmpty())) {
-            reviewNanos = state.nowNanos;
+            nextReviewNanos = state.nowNanos;
         }
     }
 
     void coverageReceived(PeerLink from, RecoveryMessage.Coverage message) {
         if (from.isChild()) {
-            from.knowsRootEnded = true;
+            from.confirmedRootLeaving = true;
         } else if (message.ended() && message.root().equals(from.peer)) {
             state.send(from, message);
         }
         if (from != state.parent || state.root) {
             return;
         }
-        reportIfLate(from, message.root());
+        reportSelfAbsentIfLate(from, message.root());
         coverageLink = from;
-        noteFormerRootAbsent(message.root());
+        markFormerRootAbsent(message.root());
         coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
         adoptCoverage(new RecoveryMessage.Coverage(
                 message.root(), message.partial(), message.ended(), message.losses(), 0, message.retainNanos()));
@@ -326,7 +329,7 @@ final class Absences {
      * banyan.live.orphan-grace}. A new root waits only that long for members to attach, and cannot itself notice the
      * absence of a member that it has never known.
      */
-    private void reportIfLate(PeerLink from, NodeId root) {
+    private void reportSelfAbsentIfLate(PeerLink from, NodeId root) {
         PeerLink former = coverageLink;
         RecoveryMessage.Coverage known = coverage;
         if (former == null || former == from || known == null) {
@@ -340,7 +343,7 @@ final class Absences {
                 ? Math.min(former.lastFrameNanos, pauseStartNanos)
                 : former.lastFrameNanos;
         if (replaced && state.elapsedNanos() - lastContactNanos > graceNanos) {
-            note(state.self, new Absence(lastContactNanos, LiveState.NEVER, state.nowNanos));
+            recordAbsence(state.self, new Absence(lastContactNanos, LiveState.NEVER, state.nowNanos));
         }
     }
 
@@ -355,9 +358,10 @@ final class Absences {
     void droppedReceived(PeerLink from, RecoveryMessage.Dropped message) {
         if (from == state.parent
                 && state.elapsedNanos() - message.ageNanos() >= lastContactNanos
-                && state.covering(message.topic()).stream()
-                        .anyMatch(topic ->
-                                topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
+                && state.topicsCovering(message.topic()).stream()
+                        .anyMatch(topic -> topic.knowsAllStreams
+                                && topic.subscriberCount().members() > 0
+                                && !from.confirmedTopics.contains(topic.name))) {
             interrupt(new RecoveryMessage.Interrupted(Optional.empty(), message.topic(), LiveFrame.Report.HEIGHT_MAX));
         }
     }
@@ -368,16 +372,16 @@ final class Absences {
         }
         coverage = next;
         state.retainNanos = Math.max(state.settings.retain().toNanos(), next.retainNanos());
-        interruptOnce(new Loss(next.root(), next.losses(), coverageLossNanos));
+        applyLossIfNew(new Loss(next.root(), next.losses(), coverageLossNanos));
         state.links.values().forEach(this::sendCoverage);
     }
 
     void lostReceived(PeerLink from, RecoveryMessage.Lost message) {
         Loss loss = new Loss(message.root(), message.losses(), state.elapsedNanos() - message.ageNanos());
         // Ignore a loss that is older than the latest known loss, which has already interrupted the same subscriptions.
-        if (isLatest(loss) && interruptOnce(loss)) {
+        if (isLatest(loss) && applyLossIfNew(loss)) {
             state.links.values().stream()
-                    .filter(link -> link != from && (link.covered || link == state.parent))
+                    .filter(link -> link != from && (link.hasReported || link == state.parent))
                     .forEach(this::sendLatestLoss);
         }
     }
@@ -389,13 +393,13 @@ final class Absences {
     /**
      * Interrupts the local subscriptions that were ready at the time of the loss. Returns false if the loss is already known.
      */
-    private boolean interruptOnce(Loss loss) {
-        if (loss.number() <= lossesSeen.getOrDefault(loss.root(), 0L)) {
+    private boolean applyLossIfNew(Loss loss) {
+        if (loss.number() <= lastLossNumberByRoot.getOrDefault(loss.root(), 0L)) {
             return false;
         }
-        lossesSeen.put(loss.root(), loss.number());
-        if (lossesSeen.size() > ROOTS_MAX) {
-            lossesSeen.remove(lossesSeen.keySet().iterator().next());
+        lastLossNumberByRoot.put(loss.root(), loss.number());
+        if (lastLossNumberByRoot.size() > REMEMBERED_ROOTS_MAX) {
+            lastLossNumberByRoot.remove(lastLossNumberByRoot.keySet().iterator().next());
         }
         if (isLatest(loss)) {
             latestLoss = loss;
@@ -411,13 +415,13 @@ final class Absences {
     private void sendLatestLoss(PeerLink link) {
         Loss loss = latestLoss;
         if (loss != null) {
-            state.send(link, new RecoveryMessage.Lost(loss.root(), loss.number(), state.age(loss.nanos())));
+            state.send(link, new RecoveryMessage.Lost(loss.root(), loss.number(), state.ageNanos(loss.nanos())));
         }
     }
 
     private void sendCoverage(PeerLink child) {
         RecoveryMessage.Coverage known = coverage;
-        if (known != null && child.covered) {
+        if (known != null && child.hasReported) {
             state.send(
                     child,
                     new RecoveryMessage.Coverage(
@@ -425,7 +429,7 @@ final class Absences {
                             known.partial(),
                             known.ended(),
                             known.losses(),
-                            state.age(coverageLossNanos),
+                            state.ageNanos(coverageLossNanos),
                             known.retainNanos()));
         }
     }
@@ -446,21 +450,21 @@ final class Absences {
         }
         Optional<NodeId> member = via == null ? Optional.empty() : request.member();
         for (PeerLink link : state.links.values()) {
-            if (link.covered && request.hops() > 0 && (via == null || via.equals(link.peer))) {
+            if (link.hasReported && request.hops() > 0 && (via == null || via.equals(link.peer))) {
                 state.send(link, new RecoveryMessage.Interrupted(member, request.topic(), request.hops() - 1));
             }
         }
     }
 
     void tick() {
-        if (state.nowNanos >= farewellNanos) {
-            farewellNanos = Long.MAX_VALUE;
+        if (state.nowNanos >= leaveConfirmationDeadlineNanos) {
+            leaveConfirmationDeadlineNanos = Long.MAX_VALUE;
         }
         if (parent != state.parent) {
             dropDeliveredAbsences();
             parent = state.parent;
             parentSinceNanos = state.nowNanos;
-            absent.forEach(this::forward);
+            absent.forEach(this::forwardToParent);
             if (parent != null) {
                 sendLatestLoss(parent);
             }
@@ -475,11 +479,11 @@ final class Absences {
         }
         boolean partial = detached || (coverage != null && coverage.partial());
         state.wasComplete |= coverage != null && !partial;
-        if (partial != state.partial) {
-            state.partial = partial;
+        if (partial != state.treeIncomplete) {
+            state.treeIncomplete = partial;
             if (partial) {
-                state.partialSinceNanos = state.nowNanos;
-            } else if (state.nowNanos - state.partialSinceNanos
+                state.incompleteSinceNanos = state.nowNanos;
+            } else if (state.nowNanos - state.incompleteSinceNanos
                     >= state.settings.orphanGrace().toNanos()) {
                 state.catchUpUntilNanos = state.nowNanos + CATCH_UP_NANOS;
             }
@@ -488,19 +492,19 @@ final class Absences {
     }
 
     private void tickAsRoot() {
-        if (state.nowNanos >= reviewNanos) {
-            review();
+        if (state.nowNanos >= nextReviewNanos) {
+            reviewAbsences();
         }
         // A leaving root does not declare members absent when they disconnect, because they are attaching to its
         // successor.
-        boolean partial = leaving ? state.partial : !absent.isEmpty() || roster.isAnybodyMissing();
+        boolean partial = leaving ? state.treeIncomplete : !absent.isEmpty() || roster.isAnybodyMissing();
         coverageLossNanos = lossNanos;
         adoptCoverage(new RecoveryMessage.Coverage(
                 state.self, partial, leaving, losses, 0, state.settings.retain().toNanos()));
     }
 
-    private void review() {
-        reviewNanos = Long.MAX_VALUE;
+    private void reviewAbsences() {
+        nextReviewNanos = Long.MAX_VALUE;
         TreeSet<String> presentNames = new TreeSet<>(List.of(state.self.name()));
         if (!absent.isEmpty()) {
             LinkedHashSet<String> absentNames = new LinkedHashSet<>();
@@ -522,7 +526,7 @@ final class Absences {
                 }
                 declareLoss();
             } else {
-                reviewNanos = Math.min(reviewNanos, deadline);
+                nextReviewNanos = Math.min(nextReviewNanos, deadline);
             }
         });
         while (overdue.size() > state.settings.departedLimit()) {
@@ -532,7 +536,8 @@ final class Absences {
 
     private long deadlineNanos(Absence absence) {
         return Math.max(
-                absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+                absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS,
+                absence.notedNanos() + LINK_FAILURE_DETECTION_NANOS);
     }
 
     private boolean resolveIfReturned(NodeId member, Absence absence) {
@@ -542,7 +547,8 @@ final class Absences {
         if (absence.forgottenNanos() >= rootSinceNanos) {
             declareLoss();
         } else if (!member.equals(state.self)
-                && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
+                && state.archive.newestWithdrawnArchivedNanos
+                        >= Math.max(absence.sinceNanos() - LINK_FAILURE_DETECTION_NANOS, rootSinceNanos)) {
             // The root has forgotten a stream that the member may have missed. The check starts some seconds before
             // the absence, because a link stops delivering some time before the failure is noticed.
             interrupt(new RecoveryMessage.Interrupted(
@@ -557,6 +563,6 @@ final class Absences {
     }
 
     long nextWakeNanos() {
-        return Math.min(farewellNanos, state.root ? reviewNanos : Long.MAX_VALUE);
+        return Math.min(leaveConfirmationDeadlineNanos, state.root ? nextReviewNanos : Long.MAX_VALUE);
     }
 }

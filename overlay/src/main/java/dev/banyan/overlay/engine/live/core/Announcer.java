@@ -24,22 +24,22 @@ final class Announcer {
      */
     void announce(StreamState stream, PeerLink link) {
         Channel channel = link.channel(stream);
-        boolean isRefused = channel.ignored && channel.reannounced;
+        boolean isRefused = channel.refusedByPeer && channel.reannounced;
         if (channel.ownAlias != 0 || (isRefused && state.nowNanos < channel.reannounceNanos())) {
             return;
         }
-        channel.ignored = false;
+        channel.refusedByPeer = false;
         sendHistory(stream, link);
         link.assignOwnAlias(channel);
-        channel.advertisedHave = advertisedEnd(stream);
+        channel.advertisedLogEnd = advertisedEnd(stream);
         state.send(
                 link,
                 new LiveFrame.StreamAnnounced(
                         channel.ownAlias,
                         stream.id,
-                        stream.low,
-                        stream.last,
-                        channel.advertisedHave,
+                        stream.firstBoundary,
+                        stream.lastBoundary,
+                        channel.advertisedLogEnd,
                         stream.floor,
                         stream.isPublishedBelow()));
         scheduleAwaited(channel);
@@ -51,11 +51,11 @@ final class Announcer {
             state.touch(stream);
         }
         if (link.isChild()) {
-            link.floorNews.add(channel);
-            if (stream.forgetting) {
+            link.pendingFloors.add(channel);
+            if (stream.markedForArchiving) {
                 // The root has already ordered this stream to be archived, with a Forget frame that this child missed.
                 // Repeat the order, because the child could otherwise wait forever for bytes that no member has.
-                forget(stream, link);
+                sendForget(stream, link);
             }
         }
     }
@@ -82,7 +82,7 @@ final class Announcer {
 
     /** Offers an archived stream to a neighbour, unless the stream is empty. */
     void offer(StreamState stream, PeerLink link) {
-        if (stream.end > 0) {
+        if (stream.finalOffset > 0) {
             sendAcknowledged(stream, link);
             state.send(
                     link,
@@ -90,7 +90,7 @@ final class Announcer {
                             stream.history(state.elapsedNanos()),
                             stream.finalPosition,
                             stream.endCause,
-                            state.age(stream.firstArchivedNanos)));
+                            state.ageNanos(stream.firstArchivedNanos)));
         }
     }
 
@@ -100,7 +100,7 @@ final class Announcer {
     }
 
     private static long advertisedEnd(StreamState stream) {
-        return stream.held ? stream.have : Channel.NO_LOG;
+        return stream.hasLog ? stream.logEnd : Channel.NO_LOG;
     }
 
     /**
@@ -117,7 +117,7 @@ final class Announcer {
      *
      * <p>Also announces the stream again to neighbours that have refused it, if that retry is due.
      */
-    void changed(StreamState stream) {
+    void logChanged(StreamState stream) {
         long have = advertisedEnd(stream);
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
@@ -125,26 +125,26 @@ final class Announcer {
                 announce(stream, channel.link);
             }
             if (channel.ownAlias == 0
-                    || channel.advertisedHave == have
-                    || (channel.out.open && have >= channel.advertisedHave)) {
+                    || channel.advertisedLogEnd == have
+                    || (channel.sendCursor.open && have >= channel.advertisedLogEnd)) {
                 continue;
             }
             boolean caughtUp = channel != stream.upstream
-                    && (channel.advertisedHave == Channel.NO_LOG || channel.peerHave >= channel.advertisedHave);
-            if (caughtUp || have < channel.advertisedHave) {
-                channel.link.urgent.add(channel);
+                    && (channel.advertisedLogEnd == Channel.NO_LOG || channel.peerLogEnd >= channel.advertisedLogEnd);
+            if (caughtUp || have < channel.advertisedLogEnd) {
+                channel.link.urgentPositions.add(channel);
             } else {
-                channel.link.stale.add(channel);
+                channel.link.batchedPositions.add(channel);
             }
         }
     }
 
     /** Records that the publisher awaits the acknowledgement of offset {@code until}, and schedules {@code Awaited} frames. */
-    void awaited(StreamState stream, long until) {
-        if (until <= stream.awaited) {
+    void acknowledgementAwaited(StreamState stream, long until) {
+        if (until <= stream.awaitedOffset) {
             return;
         }
-        stream.awaited = until;
+        stream.awaitedOffset = until;
         for (int i = 0; i < stream.channels.size(); i++) {
             scheduleAwaited(stream.channels.get(i));
         }
@@ -153,21 +153,21 @@ final class Announcer {
 
     private static void scheduleAwaited(Channel channel) {
         StreamState stream = channel.stream;
-        if (channel.ownAlias != 0 && stream.awaited > Math.max(channel.awaited, stream.rootFloor)) {
-            channel.link.awaitedNews.add(channel);
+        if (channel.ownAlias != 0 && stream.awaitedOffset > Math.max(channel.awaitedOffset, stream.rootFloor)) {
+            channel.link.pendingAwaited.add(channel);
         }
     }
 
-    void forget(StreamState stream) {
-        stream.forEachAnnouncedChild(child -> forget(stream, child));
+    void sendForget(StreamState stream) {
+        stream.forEachAnnouncedChild(child -> sendForget(stream, child));
     }
 
     /**
      * Sends {@code Forget} to a child, preceded by the pending low watermarks. The order matters: the publisher may be
      * waiting for a watermark, and the publisher's node ignores watermarks once it has archived the stream.
      */
-    private void forget(StreamState stream, PeerLink child) {
-        while (!child.floorNews.isEmpty()) {
+    private void sendForget(StreamState stream, PeerLink child) {
+        while (!child.pendingFloors.isEmpty()) {
             sendFloors(child);
         }
         sendAcknowledged(stream, child);
@@ -178,13 +178,13 @@ final class Announcer {
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
             if (channel.isAnnouncedToChild()) {
-                channel.link.floorNews.add(channel);
+                channel.link.pendingFloors.add(channel);
             }
         }
     }
 
     /** Schedules all low watermarks to be sent again, because they carry the {@link RootTerm}, which has changed. */
-    void allFloorsChanged() {
+    void resendAllFloors() {
         state.streams.values().forEach(this::floorChanged);
     }
 
@@ -192,17 +192,17 @@ final class Announcer {
     void flush() {
         for (PeerLink link : state.links.values()) {
             boolean intervalPassed = state.nowNanos >= link.positionsDueNanos;
-            if (intervalPassed && !link.stale.isEmpty()) {
-                link.urgent.addAll(link.stale);
-                link.stale.clear();
+            if (intervalPassed && !link.batchedPositions.isEmpty()) {
+                link.urgentPositions.addAll(link.batchedPositions);
+                link.batchedPositions.clear();
                 link.positionsDueNanos =
                         state.nowNanos + state.settings.positionInterval().toNanos();
             }
             sendAwaited(link);
-            while (!link.urgent.isEmpty()) {
+            while (!link.urgentPositions.isEmpty()) {
                 sendPositions(link);
             }
-            while (!link.floorNews.isEmpty()) {
+            while (!link.pendingFloors.isEmpty()) {
                 sendFloors(link);
             }
         }
@@ -220,7 +220,7 @@ final class Announcer {
     long nextWakeNanos() {
         long next = Long.MAX_VALUE;
         for (PeerLink link : state.links.values()) {
-            if (!link.stale.isEmpty()) {
+            if (!link.batchedPositions.isEmpty()) {
                 next = Math.min(next, link.positionsDueNanos);
             }
         }
@@ -228,25 +228,25 @@ final class Announcer {
     }
 
     private void sendAwaited(PeerLink link) {
-        for (Channel channel : link.awaitedNews) {
+        for (Channel channel : link.pendingAwaited) {
             if (channel.ownAlias != 0) {
-                channel.awaited = channel.stream.awaited;
-                state.send(link, new LiveFrame.Awaited(channel.ownAlias, channel.awaited));
+                channel.awaitedOffset = channel.stream.awaitedOffset;
+                state.send(link, new LiveFrame.Awaited(channel.ownAlias, channel.awaitedOffset));
             }
         }
-        link.awaitedNews.clear();
+        link.pendingAwaited.clear();
     }
 
     private void sendPositions(PeerLink link) {
         List<HeldRange> held = new ArrayList<>();
-        Iterator<Channel> due = link.urgent.iterator();
+        Iterator<Channel> due = link.urgentPositions.iterator();
         while (due.hasNext() && held.size() < ENTRIES_PER_FRAME) {
             Channel channel = due.next();
             due.remove();
-            link.stale.remove(channel);
+            link.batchedPositions.remove(channel);
             if (channel.ownAlias != 0) {
-                channel.advertisedHave = advertisedEnd(channel.stream);
-                held.add(new HeldRange(channel.ownAlias, channel.stream.low, channel.advertisedHave));
+                channel.advertisedLogEnd = advertisedEnd(channel.stream);
+                held.add(new HeldRange(channel.ownAlias, channel.stream.firstBoundary, channel.advertisedLogEnd));
             }
         }
         if (!held.isEmpty()) {
@@ -256,17 +256,17 @@ final class Announcer {
 
     private void sendFloors(PeerLink link) {
         if (state.term == null) {
-            link.floorNews.clear();
+            link.pendingFloors.clear();
             return;
         }
         List<Floor> floors = new ArrayList<>();
-        Iterator<Channel> news = link.floorNews.iterator();
+        Iterator<Channel> news = link.pendingFloors.iterator();
         while (news.hasNext() && floors.size() < ENTRIES_PER_FRAME) {
             Channel channel = news.next();
             news.remove();
             if (channel.ownAlias != 0) {
                 StreamState stream = channel.stream;
-                floors.add(new Floor(channel.ownAlias, stream.rootFloor, stream.frozen, stream.members));
+                floors.add(new Floor(channel.ownAlias, stream.rootFloor, stream.frozen, stream.subscriberCount));
             }
         }
         if (!floors.isEmpty()) {

@@ -24,7 +24,7 @@ final class Archive {
     private static final long BUFFER_BYTES_MAX = 65_536;
 
     /** Streams expire in batches, so that an idle node rarely wakes. */
-    private static final long SWEEP_NANOS = 1_000_000_000;
+    private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
 
     private static final int CLOSED_BLOCKS_MAX = 4096;
 
@@ -51,17 +51,17 @@ final class Archive {
     private final LinkedHashMap<NodeId, Integer> dropped = new LinkedHashMap<>();
 
     /** One bit for each stream that its publisher had closed and whose tombstone was dropped; oldest block first. */
-    private final LinkedHashMap<Block, Long> closed = new LinkedHashMap<>();
+    private final LinkedHashMap<Block, Long> droppedClosedBits = new LinkedHashMap<>();
 
     private long bytes;
     private int pinnedCount;
-    private long sweepNanos = Long.MAX_VALUE;
+    private long nextSweepNanos = Long.MAX_VALUE;
 
     /**
      * The newest archiving time among the streams that are no longer offered, in {@link
      * LiveState#elapsedNanos}. Streams without any bytes are ignored.
      */
-    long forgottenNanos = LiveState.NEVER;
+    long newestWithdrawnArchivedNanos = LiveState.NEVER;
 
     Archive(LiveState state) {
         this.state = state;
@@ -88,14 +88,14 @@ final class Archive {
      * Whether this node remembers that the publisher closed the stream and that the stream's tombstone was then
      * dropped. Existing subscriptions must not receive such a stream again.
      */
-    boolean droppedClosed(StreamId id) {
-        return (closed.getOrDefault(Block.of(id), 0L) & Block.bit(id)) != 0;
+    boolean wasClosedAndDropped(StreamId id) {
+        return (droppedClosedBits.getOrDefault(Block.of(id), 0L) & Block.bit(id)) != 0;
     }
 
     private void rememberClosed(StreamId id) {
-        closed.merge(Block.of(id), Block.bit(id), (known, bit) -> known | bit);
-        if (closed.size() > CLOSED_BLOCKS_MAX) {
-            closed.remove(closed.keySet().iterator().next());
+        droppedClosedBits.merge(Block.of(id), Block.bit(id), (known, bit) -> known | bit);
+        if (droppedClosedBits.size() > CLOSED_BLOCKS_MAX) {
+            droppedClosedBits.remove(droppedClosedBits.keySet().iterator().next());
         }
     }
 
@@ -107,12 +107,12 @@ final class Archive {
         // A root offers a stream for at least half of the retention time, however old the stream is. A new root does
         // not know whether disconnected members have the stream. If the stream expired before those members returned,
         // the root would have to notify their subscriptions that they may have missed messages.
-        long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_NANOS);
+        long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_INTERVAL_NANOS);
         stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, leastNanos);
         streams.put(stream.id, stream);
         offered.add(stream);
-        sweepNanos = Math.min(sweepNanos, expiryNanos(stream));
-        account(stream);
+        nextSweepNanos = Math.min(nextSweepNanos, expiryNanos(stream));
+        updateCharge(stream);
         state.touch(stream);
     }
 
@@ -126,29 +126,33 @@ final class Archive {
     }
 
     /** Estimates the memory that a log of {@code logBytes} occupies, including the unused part of its last buffer. */
-    static long cost(StreamState stream, long logBytes) {
+    static long memoryCost(StreamState stream, long logBytes) {
         long unused = stream.finalPosition.number() > 1 ? Math.min(logBytes, BUFFER_BYTES_MAX) : 0;
         return Math.max(BUFFER_BYTES_MIN, logBytes + unused);
     }
 
     /** Whether there is room to pin the stream's log. */
     boolean canPin(StreamState stream) {
-        long cost = cost(stream, stream.have - stream.stored);
+        long cost = memoryCost(stream, stream.logEnd - stream.logStart);
         return pinnedCount < state.settings.tombstoneLimit() / 2
                 && state.memory.pinnedBytes + cost <= state.memory.sharedBytes() / 2
                 && cost <= state.memory.freeBytes() + stream.sharedBytes;
     }
 
     boolean hasRoomFor(StreamState stream, long logBytes) {
-        return cost(stream, logBytes) <= state.memory.freeBytes() + (stream.pinned ? stream.archivedBytes : 0);
+        return memoryCost(stream, logBytes)
+                <= state.memory.freeBytes() + (stream.pinned ? stream.archiveChargeBytes : 0);
     }
 
     /** Updates the memory charged for the log, pins or unpins the log, and discards the log if it is no longer needed. */
-    void account(StreamState stream) {
+    void updateCharge(StreamState stream) {
         boolean inUse =
-                !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::isWaitedFor);
-        charge(stream, stream.held ? cost(stream, stream.limit - stream.stored) : 0, stream.held && inUse);
-        if (!stream.held || inUse) {
+                !stream.channels.isEmpty() || stream.localCursors.stream().anyMatch(Cursor::isWaitedFor);
+        charge(
+                stream,
+                stream.hasLog ? memoryCost(stream, stream.creditEnd - stream.logStart) : 0,
+                stream.hasLog && inUse);
+        if (!stream.hasLog || inUse) {
             evictable.remove(stream);
         } else if (offered.contains(stream) || stream.search != null) {
             evictable.add(stream);
@@ -158,22 +162,22 @@ final class Archive {
     }
 
     private void charge(StreamState stream, long cost, boolean pinned) {
-        bytes += cost - stream.archivedBytes;
-        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archivedBytes : 0);
+        bytes += cost - stream.archiveChargeBytes;
+        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archiveChargeBytes : 0);
         pinnedCount += (pinned ? 1 : 0) - (stream.pinned ? 1 : 0);
-        stream.archivedBytes = cost;
+        stream.archiveChargeBytes = cost;
         stream.pinned = pinned;
     }
 
     /** Discards the log. Subscriptions that are still reading it get a gap. */
     void discard(StreamState stream) {
-        for (Cursor cursor : List.copyOf(stream.subscribers)) {
+        for (Cursor cursor : List.copyOf(stream.localCursors)) {
             ((SubscriptionState) cursor.outlet)
                     .abandon(state, cursor, cursor.demoted ? GapReason.SLOW : GapReason.RELEASED);
         }
-        if (stream.held) {
-            stream.held = false;
-            state.emit(new LiveEffect.Discard(stream.id));
+        if (stream.hasLog) {
+            stream.hasLog = false;
+            state.emit(new LiveEffect.DiscardLog(stream.id));
         }
         charge(stream, 0, false);
         evictable.remove(stream);
@@ -181,18 +185,18 @@ final class Archive {
 
     /** Enforces the limits of age, memory and count. Calls {@code onDrop} with each tombstone before dropping it. */
     void trim(Consumer<StreamState> onDrop) {
-        if (state.nowNanos >= sweepNanos) {
-            sweep();
+        if (state.nowNanos >= nextSweepNanos) {
+            expireOffers();
         }
         while (!evictable.isEmpty() && bytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
             discard(evictable.iterator().next());
         }
         for (StreamState stream = nextToDrop(); stream != null; stream = nextToDrop()) {
             onDrop.accept(stream);
-            if (offered.contains(stream) && stream.end > 0) {
+            if (offered.contains(stream) && stream.finalOffset > 0) {
                 state.earlyDrops.dropped(stream);
             }
-            withdraw(stream);
+            withdrawOffer(stream);
             discard(stream);
             remove(stream);
             if (stream.endCause == EndCause.CLOSED) {
@@ -223,21 +227,22 @@ final class Archive {
         return null;
     }
 
-    private void sweep() {
-        sweepNanos = Long.MAX_VALUE;
+    private void expireOffers() {
+        nextSweepNanos = Long.MAX_VALUE;
         for (StreamState stream : List.copyOf(offered)) {
             if (state.nowNanos >= expiryNanos(stream)) {
-                withdraw(stream);
-                account(stream);
+                withdrawOffer(stream);
+                updateCharge(stream);
             } else {
-                sweepNanos = Math.min(sweepNanos, Math.max(expiryNanos(stream), state.nowNanos + SWEEP_NANOS));
+                nextSweepNanos =
+                        Math.min(nextSweepNanos, Math.max(expiryNanos(stream), state.nowNanos + SWEEP_INTERVAL_NANOS));
             }
         }
     }
 
-    private void withdraw(StreamState stream) {
-        if (offered.remove(stream) && stream.end > 0) {
-            forgottenNanos = Math.max(forgottenNanos, stream.archivedNanos);
+    private void withdrawOffer(StreamState stream) {
+        if (offered.remove(stream) && stream.finalOffset > 0) {
+            newestWithdrawnArchivedNanos = Math.max(newestWithdrawnArchivedNanos, stream.archivedNanos);
         }
     }
 
@@ -246,6 +251,6 @@ final class Archive {
     }
 
     long nextWakeNanos() {
-        return sweepNanos;
+        return nextSweepNanos;
     }
 }

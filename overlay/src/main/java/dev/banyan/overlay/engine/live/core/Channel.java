@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /** The state of one stream on one link to a neighbour, the peer. */
 final class Channel {
     /** The delay before a stream is announced again to a peer that had no room for it. */
-    private static final long NO_ROOM_NANOS = 10_000_000_000L;
-    /** The value of {@link #peerHave} or {@link #advertisedHave} if no log has been advertised. */
+    private static final long REANNOUNCE_DELAY_NANOS = 10_000_000_000L;
+    /** The value of {@link #peerLogEnd} or {@link #advertisedLogEnd} if no log has been advertised. */
     static final long NO_LOG = -1;
 
     final PeerLink link;
     final StreamState stream;
-    final Cursor out;
+    final Cursor sendCursor;
 
     /** This node's alias for the stream; 0 while unannounced. {@link #peerAlias} is the peer's. */
     int ownAlias;
@@ -22,14 +22,14 @@ final class Channel {
     boolean publisherBelow;
 
     /** The number of times that forged messages were found while this node received the stream from this peer. */
-    int forgeries;
+    int forgeryCount;
 
     /** The latest low watermark that the peer has sent while it was this node's parent; null if there is none. */
     @Nullable
     Floor parentFloor;
 
     /** The highest offset for which {@link LiveFrame.Awaited} was sent or received on this channel. */
-    long awaited;
+    long awaitedOffset;
 
     /**
      * Whether the peer has sent {@code Awaited}, which implies that the publisher is or was on its side of the link.
@@ -37,34 +37,34 @@ final class Channel {
     boolean peerAwaits;
 
     /** Whether the peer's refusal of the stream is in effect, so that the peer keeps no state for the stream. */
-    boolean ignored;
+    boolean refusedByPeer;
     /** Whether a refused announcement has been repeated immediately, which is allowed only once. */
     boolean reannounced;
     /** The time of the peer's latest {@code Ignored}. */
-    long ignoredNanos;
+    long refusedNanos;
 
-    StreamPosition peerLow = StreamPosition.START;
-    StreamPosition peerLast = StreamPosition.START;
-    long peerHave = NO_LOG;
-    long advertisedHave = NO_LOG;
+    StreamPosition peerFirstBoundary = StreamPosition.START;
+    StreamPosition peerLastBoundary = StreamPosition.START;
+    long peerLogEnd = NO_LOG;
+    long advertisedLogEnd = NO_LOG;
 
     /** The highest offset up to which the peer has ever had credit. Bytes up to that offset may be in flight. */
     long grantedUntil;
     /** Whether this node has sent {@link LiveFrame.GrantAhead}, which it does at most once per channel. */
     boolean grantedAhead;
     /** Whether the peer has delivered new bytes since it became the upstream. */
-    boolean proven;
+    boolean deliveredAsUpstream;
 
-    long activeNanos;
+    long upstreamActiveNanos;
 
     /** Whether the child has reported an {@link Extent}, whose components the next three fields hold. */
-    boolean reported;
+    boolean hasExtent;
 
-    long least = Extent.NOBODY;
-    StreamPosition most = StreamPosition.START;
-    int demoted;
-    /** The value of {@link #least} when {@link SlowWatch} began to measure the subtree's progress. */
-    long watchedLeast;
+    long lowestOffset = Extent.NOBODY;
+    StreamPosition highestPosition = StreamPosition.START;
+    int demotedMembers;
+    /** The value of {@link #lowestOffset} when {@link SlowReaderDetector} began to measure the subtree's progress. */
+    long watchedLowestOffset;
     /** Whether the child is excluded: it is too slow, or it wants the topic but has refused this closed stream. */
     boolean excluded;
 
@@ -75,8 +75,8 @@ final class Channel {
 
     /** Returns when to announce a refused stream again; {@link Long#MAX_VALUE} for never. */
     long reannounceNanos() {
-        return ignored && (isStreamActive() || !(link.isChild() || stream.forgetting))
-                ? ignoredNanos + NO_ROOM_NANOS
+        return refusedByPeer && (isStreamActive() || !(link.isChild() || stream.markedForArchiving))
+                ? refusedNanos + REANNOUNCE_DELAY_NANOS
                 : Long.MAX_VALUE;
     }
 
@@ -85,13 +85,13 @@ final class Channel {
     }
 
     /** Whether the publisher may be on the peer's side of the link, waiting for acknowledgements. */
-    boolean leadsToReceipts() {
+    boolean mayLeadToPublisher() {
         return peerAwaits || publisherBelow;
     }
 
     Channel(PeerLink link, StreamState stream) {
         this.link = link;
         this.stream = stream;
-        this.out = new Cursor(stream, link, this);
+        this.sendCursor = new Cursor(stream, link, this);
     }
 }

@@ -11,17 +11,17 @@ final class Cursor {
     /** The offset of the next byte to read. */
     long offset;
     /** The exclusive offset up to which the reader's flow-control credit allows it to read. */
-    long until;
+    long creditEnd;
     /** Whether the start offset is set. A closed cursor reads nothing. */
     boolean open;
     /** Whether the reader was too slow, so that the log may release bytes that the reader has not read. */
     boolean demoted;
 
-    private long paceSinceNanos;
-    private long paceBytes;
+    private long progressSinceNanos;
+    private long progressBytes;
 
     /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported as the cause. */
-    long reportedStall;
+    long reportedStallNumber;
 
     /** The memory that the stream adds to the subscription's backlog if the stream has ended; otherwise 0. */
     long backlogBytes;
@@ -29,7 +29,7 @@ final class Cursor {
     /** Whether the cursor is in its outlet's queue of cursors that have bytes to send or deliver. */
     boolean queued;
 
-    /** The value of {@link #offset} when {@link SlowWatch} began to measure this reader's progress during a stall. */
+    /** The value of {@link #offset} when {@link SlowReaderDetector} began to measure this reader's progress during a stall. */
     long watchedOffset;
 
     Cursor(StreamState stream, Outlet outlet, @Nullable Channel channel) {
@@ -39,8 +39,8 @@ final class Cursor {
     }
 
     /** Returns the number of bytes that can be read now. */
-    long available() {
-        return open ? Math.min(until, stream.have) - offset : 0;
+    long availableBytes() {
+        return open ? Math.min(creditEnd, stream.logEnd) - offset : 0;
     }
 
     /** Whether the log must keep the bytes that this cursor has not read yet. */
@@ -55,24 +55,24 @@ final class Cursor {
      */
     void recordProgress(long bytes, long nowNanos, LiveSettings settings) {
         long graceNanos = settings.slowGrace().toNanos();
-        long nanos = nowNanos - paceSinceNanos;
-        paceBytes += bytes;
+        long nanos = nowNanos - progressSinceNanos;
+        progressBytes += bytes;
         boolean steady = false;
         if (nanos >= graceNanos) {
             // If the measurement has lasted two or more grace periods, the reader has paused, so it is not reading
             // steadily.
             double wantedBytes = (double) settings.slowProgressBytes() * nanos / graceNanos;
-            steady = nanos < 2 * graceNanos && paceBytes >= wantedBytes;
-            paceSinceNanos = nowNanos;
-            paceBytes = 0;
+            steady = nanos < 2 * graceNanos && progressBytes >= wantedBytes;
+            progressSinceNanos = nowNanos;
+            progressBytes = 0;
         }
-        demoted = offset + bytes < stream.have && !steady;
+        demoted = offset + bytes < stream.logEnd && !steady;
     }
 
     void openAt(long from, long limit) {
         open = true;
         offset = from;
-        until = limit;
+        creditEnd = limit;
     }
 
     void close() {

@@ -57,7 +57,7 @@ final class EarlyDrops {
             return;
         }
         record(message.topic(), nanos);
-        state.linksFor(state.covering(message.topic()), from).forEach(link -> state.send(link, message));
+        state.linksFor(state.topicsCovering(message.topic()), from).forEach(link -> state.send(link, message));
     }
 
     private void record(Optional<String> topic, long nanos) {
@@ -76,11 +76,11 @@ final class EarlyDrops {
      * Sends a child the records for a topic or wildcard pattern that the child has just requested. If {@code wanted} is
      * null, the link leads to a new parent, which is sent all records.
      */
-    void offer(@Nullable TopicState wanted, PeerLink link) {
+    void sendRecords(@Nullable TopicState wanted, PeerLink link) {
         firstArchivedNanos.values().removeIf(this::isExpired);
         firstArchivedNanos.forEach((topic, nanos) -> {
             if (wanted == null || topic.map(wanted::covers).orElse(true)) {
-                state.send(link, new RecoveryMessage.Dropped(topic, state.age(nanos)));
+                state.send(link, new RecoveryMessage.Dropped(topic, state.ageNanos(nanos)));
             }
         });
     }
@@ -97,6 +97,6 @@ final class EarlyDrops {
     }
 
     private boolean isExpired(long nanos) {
-        return state.age(nanos) >= state.retainNanos;
+        return state.ageNanos(nanos) >= state.retainNanos;
     }
 }

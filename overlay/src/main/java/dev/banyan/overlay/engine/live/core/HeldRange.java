@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record HeldRange(int alias, StreamPosition low, long have) {
     /** Returns the update which states that the sender has no log of the stream. */
-    static LiveFrame none(int alias) {
+    static LiveFrame noLogFrame(int alias) {
         return new LiveFrame.Positions(List.of(new HeldRange(alias, StreamPosition.START, Channel.NO_LOG)));
     }
 }

@@ -18,16 +18,16 @@ final class Interests {
     /** The maximum number of refused topics per link: the largest topic limit that a neighbour can configure. */
     private static final int REFUSED_TOPICS_MAX = 100_000;
 
-    /** The topics that this node keeps receiving for subscribers that are cut off ({@link TopicState#kept}). */
-    private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
+    /** The topics that this node keeps receiving for subscribers that are cut off ({@link TopicState#keptForOrphans}). */
+    private final LinkedHashSet<TopicState> keptTopics = new LinkedHashSet<>();
 
     /**
      * While a child's request for a topic is refused, the subscriptions to that topic in the child's subtree are interrupted
      * at this interval.
      */
-    private static final long REMINDER_NANOS = 10_000_000_000L;
+    private static final long INTERRUPT_INTERVAL_NANOS = 10_000_000_000L;
 
-    private long reminderNanos = Long.MAX_VALUE;
+    private long nextInterruptNanos = Long.MAX_VALUE;
     private boolean anyRefused;
 
     private final LiveState state;
@@ -41,7 +41,7 @@ final class Interests {
     }
 
     /** Applies a child's report of the number of subscribers to a topic in its subtree. */
-    void childWants(PeerLink child, SubscriberCount audience, boolean anybodyMissing) {
+    void childRequestReceived(PeerLink child, SubscriberCount audience, boolean anybodyMissing) {
         boolean wasRefused = child.refusedTopics.remove(audience.topic()) != null;
         boolean wanted = audience.members() > 0;
         TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
@@ -63,7 +63,7 @@ final class Interests {
             return;
         }
         if (wanted) {
-            if (topic.children.put(child.number, audience) == null) {
+            if (topic.countsByChild.put(child.number, audience) == null) {
                 offerArchive(topic, child);
             }
             if (wasRefused) {
@@ -71,16 +71,16 @@ final class Interests {
             }
         } else {
             if (state.root && anybodyMissing) {
-                keep(topic);
+                keepForAbsentMembers(topic);
             }
-            topic.children.remove(child.number);
-            child.synced.remove(topic.name);
+            topic.countsByChild.remove(child.number);
+            child.confirmedTopics.remove(topic.name);
         }
         changed(topic);
     }
 
     private void offerArchive(TopicState topic, PeerLink child) {
-        state.earlyDrops.offer(topic, child);
+        state.earlyDrops.sendRecords(topic, child);
         for (StreamState stream : state.archive.offered()) {
             if (topic.covers(stream.id.topic())) {
                 announcer.offer(stream, child);
@@ -98,37 +98,37 @@ final class Interests {
         if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
             link.refusedTopics.put(audience.topic(), audience);
             anyRefused = true;
-            reminderNanos = Math.min(reminderNanos, state.nowNanos + REMINDER_NANOS);
+            nextInterruptNanos = Math.min(nextInterruptNanos, state.nowNanos + INTERRUPT_INTERVAL_NANOS);
         }
     }
 
-    private void keep(TopicState topic) {
-        topic.kept = true;
-        kept.add(topic);
+    private void keepForAbsentMembers(TopicState topic) {
+        topic.keptForOrphans = true;
+        keptTopics.add(topic);
     }
 
     void tick() {
-        if (!kept.isEmpty() && !state.partial) {
-            for (TopicState topic : kept) {
-                topic.kept = false;
+        if (!keptTopics.isEmpty() && !state.treeIncomplete) {
+            for (TopicState topic : keptTopics) {
+                topic.keptForOrphans = false;
                 changed(topic);
             }
-            kept.clear();
+            keptTopics.clear();
         }
         if (anyRefused && hasRoom()) {
             anyRefused = false;
             state.links.values().forEach(this::admitRefused);
         }
-        if (state.nowNanos >= reminderNanos) {
-            reminderNanos = Long.MAX_VALUE;
-            state.links.values().forEach(this::remind);
+        if (state.nowNanos >= nextInterruptNanos) {
+            nextInterruptNanos = Long.MAX_VALUE;
+            state.links.values().forEach(this::retryOrInterruptRefused);
         }
     }
 
-    private void remind(PeerLink link) {
+    private void retryOrInterruptRefused(PeerLink link) {
         admitRefused(link);
         for (String topic : link.refusedTopics.keySet()) {
-            reminderNanos = state.nowNanos + REMINDER_NANOS;
+            nextInterruptNanos = state.nowNanos + INTERRUPT_INTERVAL_NANOS;
             if (link.isChild()) {
                 interrupt(link, topic);
             }
@@ -136,7 +136,7 @@ final class Interests {
     }
 
     long nextWakeNanos() {
-        return reminderNanos;
+        return nextInterruptNanos;
     }
 
     private boolean hasRoom() {
@@ -148,9 +148,9 @@ final class Interests {
             if (!hasRoom() && !state.topics.containsKey(audience.topic())) {
                 anyRefused = true;
             } else if (link.isChild()) {
-                childWants(link, audience, false);
+                childRequestReceived(link, audience, false);
             } else {
-                parentWants(link, List.of(new TopicInterest(audience.topic(), true)));
+                parentInterestsReceived(link, List.of(new TopicInterest(audience.topic(), true)));
             }
         }
     }
@@ -165,22 +165,22 @@ final class Interests {
      * Fails the subscriptions to a pattern that an ancestor has refused, here and in the subtree. These subscriptions would
      * otherwise miss messages without notice.
      */
-    void refuse(LiveFrame.PatternRefused refusal) {
+    void patternRefused(LiveFrame.PatternRefused refusal) {
         TopicState pattern = state.topics.get(refusal.pattern().key());
         if (pattern == null) {
             return;
         }
         subscribers.failAll(pattern, refusal.reason());
         for (PeerLink link : state.links.values()) {
-            if (pattern.children.remove(link.number) != null) {
-                link.synced.remove(pattern.name);
+            if (pattern.countsByChild.remove(link.number) != null) {
+                link.confirmedTopics.remove(pattern.name);
                 state.send(link, refusal);
             }
         }
         changed(pattern);
     }
 
-    void parentWants(PeerLink parent, List<TopicInterest> wishes) {
+    void parentInterestsReceived(PeerLink parent, List<TopicInterest> wishes) {
         for (TopicInterest wish : wishes) {
             TopicState topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
             parent.refusedTopics.remove(wish.topic());
@@ -191,9 +191,9 @@ final class Interests {
                 continue;
             }
             if (wish.wanted()) {
-                topic.parents.add(parent.number);
+                topic.requestingParents.add(parent.number);
             } else {
-                topic.parents.remove(parent.number);
+                topic.requestingParents.remove(parent.number);
             }
             changed(topic);
         }
@@ -208,23 +208,24 @@ final class Interests {
     void linkClosed(PeerLink link) {
         for (TopicState topic : state.topics.values()) {
             if (topic.isWantedThrough(link.number)) {
-                boolean byName = topic.children.containsKey(link.number) || topic.parents.contains(link.number);
+                boolean byName =
+                        topic.countsByChild.containsKey(link.number) || topic.requestingParents.contains(link.number);
                 if (byName && (state.root || !link.isChild())) {
-                    keep(topic);
+                    keepForAbsentMembers(topic);
                 }
-                topic.children.remove(link.number);
-                topic.parents.remove(link.number);
+                topic.countsByChild.remove(link.number);
+                topic.requestingParents.remove(link.number);
                 changed(topic);
             }
         }
     }
 
     /**
-     * Marks all topics as {@link TopicState#synced}: a root needs no confirmation, as every stream is announced to it.
+     * Marks all topics as {@link TopicState#knowsAllStreams}: a root needs no confirmation, as every stream is announced to it.
      */
     void becameRoot() {
         for (TopicState topic : state.topics.values()) {
-            topic.synced = true;
+            topic.knowsAllStreams = true;
             state.touch(topic);
         }
     }
@@ -234,7 +235,7 @@ final class Interests {
         if (state.touchedTopics.isEmpty()) {
             return;
         }
-        TreeMap<Integer, List<TopicInterest>> news = new TreeMap<>();
+        TreeMap<Integer, List<TopicInterest>> updatesByLink = new TreeMap<>();
         for (String name : state.touchedTopics) {
             TopicState topic = state.topics.get(name);
             if (topic == null) {
@@ -245,10 +246,10 @@ final class Interests {
                 // A child is never sent a pattern. The child announces all of its streams to this node anyway, so this
                 // node can do the matching and request each matching topic by name.
                 if (link.isChild() && !topic.isPattern()) {
-                    updateInterest(topic, link, news);
+                    updateInterest(topic, link, updatesByLink);
                 }
             }
-            if (topic.synced) {
+            if (topic.knowsAllStreams) {
                 subscribers.synced(topic);
             }
             if (topic.isUnused()) {
@@ -257,14 +258,17 @@ final class Interests {
             }
         }
         state.touchedTopics.clear();
-        news.forEach(this::send);
+        updatesByLink.forEach(this::send);
     }
 
-    private void updateInterest(TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> news) {
+    private void updateInterest(
+            TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> updatesByLink) {
         boolean wanted = topic.isWantedBesides(child.number);
         boolean changed = wanted ? child.requestedTopics.add(topic.name) : child.requestedTopics.remove(topic.name);
         if (changed) {
-            news.computeIfAbsent(child.number, n -> new ArrayList<>()).add(new TopicInterest(topic.name, wanted));
+            updatesByLink
+                    .computeIfAbsent(child.number, n -> new ArrayList<>())
+                    .add(new TopicInterest(topic.name, wanted));
         }
     }
 
@@ -281,13 +285,15 @@ final class Interests {
         if (!topic.isWantedThrough(link.number)) {
             return;
         }
-        for (TopicState covered : topic.covered()) {
+        for (TopicState covered : topic.coveredTopics()) {
             for (StreamState stream : covered.streams.values()) {
                 announcer.announce(stream, link);
             }
         }
-        if (topic.synced && topic.children.containsKey(link.number) && link.synced.add(topic.name)) {
-            for (TopicState covered : topic.covered()) {
+        if (topic.knowsAllStreams
+                && topic.countsByChild.containsKey(link.number)
+                && link.confirmedTopics.add(topic.name)) {
+            for (TopicState covered : topic.coveredTopics()) {
                 covered.streams.values().forEach(stream -> announcer.sendHistory(stream, link));
             }
             TopicFilter pattern = topic.filter;

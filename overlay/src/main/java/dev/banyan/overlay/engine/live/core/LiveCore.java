@@ -27,12 +27,12 @@ public final class LiveCore {
     final LiveRoster roster;
     private final LiveReports reports;
     private final Receipts receipts;
-    final Endings endings;
-    private final LiveRootDuty rootDuty;
-    private final SlowWatch slowWatch;
+    final StreamEndings endings;
+    private final RootTasks rootDuty;
+    private final SlowReaderDetector slowWatch;
     private final Neighbours neighbours;
-    private final LiveFrames frames;
-    private final Fetches fetches;
+    private final FrameDispatcher frames;
+    private final ArchiveFetches fetches;
     private final Absences absences;
 
     /**
@@ -40,7 +40,7 @@ public final class LiveCore {
      * restriction. The time is set when a former root attaches to a parent, if the node archived locally published streams
      * while it was the root. The members of its new tree then have time to request those streams.
      */
-    private long handOverNanos = Long.MAX_VALUE;
+    private long earliestLeaveNanos = Long.MAX_VALUE;
 
     private boolean publishedAsRoot;
     /** Whether an input has arrived since the last {@link #settleAll}. */
@@ -52,20 +52,20 @@ public final class LiveCore {
         this.announcer = new Announcer(state);
         this.roster = new LiveRoster(state);
         this.reports = new LiveReports(state, roster, announcer);
-        this.slowWatch = new SlowWatch(state, reports);
+        this.slowWatch = new SlowReaderDetector(state, reports);
         this.retention = new Retention(state, slowWatch);
         this.subscribers = new Subscribers(state, reports);
-        this.fetches = new Fetches(state, subscribers, retention, roster);
+        this.fetches = new ArchiveFetches(state, subscribers, retention, roster);
         this.absences = new Absences(state, roster, fetches);
         this.upstreams = new Upstreams(state, retention, subscribers);
         this.interests = new Interests(state, announcer, subscribers);
         this.receipts = new Receipts(state);
-        this.endings = new Endings(state, reports, receipts, subscribers, announcer, fetches);
-        this.rootDuty = new LiveRootDuty(state, roster, reports, announcer, endings, receipts, absences);
+        this.endings = new StreamEndings(state, reports, receipts, subscribers, announcer, fetches);
+        this.rootDuty = new RootTasks(state, roster, reports, announcer, endings, receipts, absences);
         this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootDuty);
-        this.frames = new LiveFrames(
+        this.frames = new FrameDispatcher(
                 state,
-                new LiveFrames.Parts(
+                new FrameDispatcher.Components(
                         neighbours,
                         interests,
                         reports,
@@ -82,13 +82,13 @@ public final class LiveCore {
 
     /** Handles a newly opened tree link, whose peer has the given role relative to this node. */
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         neighbours.opened(link, peer, role);
         if (role == LinkRole.PARENT && publishedAsRoot) {
             publishedAsRoot = false;
-            handOverNanos = nowNanos + state.settings.endSettle().toNanos();
+            earliestLeaveNanos = nowNanos + state.settings.endSettle().toNanos();
         }
-        return finish();
+        return finishInput();
     }
 
     /**
@@ -97,41 +97,41 @@ public final class LiveCore {
      * @param processGone whether the peer's process is known to have ended
      */
     public List<LiveEffect> linkClosed(long nowNanos, int link, boolean processGone) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         PeerLink closing = state.links.get(link);
         if (closing != null) {
             absences.linkClosing(closing, processGone);
         }
         neighbours.closed(link, processGone);
         fetches.retryAll();
-        return finish();
+        return finishInput();
     }
 
     /** Marks a link as suspect because it has been silent for too long, or clears the mark. */
     public List<LiveEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
-        begin(nowNanos);
-        neighbours.suspect(link, suspected);
-        return finish();
+        beginInput(nowNanos);
+        neighbours.setSuspected(link, suspected);
+        return finishInput();
     }
 
     /** Resumes sending on a link whose send buffer has shrunk to {@code unsentBytes}. */
     public List<LiveEffect> linkDrained(long nowNanos, int link, long unsentBytes) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         PeerLink drained = state.links.get(link);
         if (drained != null) {
             drained.unsentBytes = unsentBytes;
-            drained.pump(state);
+            drained.transferQueued(state);
         }
-        return finish();
+        return finishInput();
     }
 
     public List<LiveEffect> frameReceived(long nowNanos, int link, LiveFrame frame) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         PeerLink from = state.links.get(link);
         if (from != null) {
             frames.received(from, frame);
         }
-        return finish();
+        return finishInput();
     }
 
     /**
@@ -162,7 +162,7 @@ public final class LiveCore {
         StreamState stream = state.stream(id);
         // stream.appending is false if the log was reset after the append. The reported boundaries are then obsolete.
         if (stream != null && stream.appending) {
-            stream.appended(last, nextEnd, retention.markStepBytes());
+            stream.appended(last, nextEnd, retention.boundarySpacingBytes());
             state.touch(stream);
         }
         unsettled = true;
@@ -173,35 +173,35 @@ public final class LiveCore {
 
     /** Records whether this node is now the root of the tree; {@code self} is true if so. */
     public List<LiveEffect> rootChanged(long nowNanos, boolean self) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         if (self != state.root) {
             state.root = self;
             absences.rootChanged();
             if (self) {
                 interests.becameRoot();
-                rootDuty.began();
+                rootDuty.becameRoot();
             }
         }
-        return finish();
+        return finishInput();
     }
 
-    public List<LiveEffect> rootKnown(long nowNanos, NodeId root) {
-        begin(nowNanos);
+    public List<LiveEffect> treeRootChanged(long nowNanos, NodeId root) {
+        beginInput(nowNanos);
         state.treeRoot = root;
-        return finish();
+        return finishInput();
     }
 
     /** Starts leaving the group, which closes the local publishers. */
     public List<LiveEffect> leave(long nowNanos) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         for (StreamState stream : List.copyOf(state.streams.values())) {
-            endings.closed(stream);
+            endings.endLocalStream(stream);
         }
         absences.leave();
         if (state.parent != null) {
             state.send(state.parent, new LiveFrame.Leaving(state.self));
         }
-        return finish();
+        return finishInput();
     }
 
     /**
@@ -209,37 +209,37 @@ public final class LiveCore {
      * {@link LiveFrame.Leaving} frame.
      */
     public List<LiveEffect> childLeaving(long nowNanos, NodeId child) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         for (PeerLink link : state.links.values()) {
             link.leaving |= link.isChild() && link.peer.equals(child);
         }
-        return finish();
+        return finishInput();
     }
 
     // ---- publishers
 
-    /** Opens a local publisher. Answered by {@link LiveEffect.PublisherMay} or {@link LiveEffect.PublisherFailed}. */
+    /** Opens a local publisher. Answered by {@link LiveEffect.RaisePublishLimit} or {@link LiveEffect.PublisherFailed}. */
     public List<LiveEffect> publisherOpened(long nowNanos, StreamId id) {
-        begin(nowNanos);
-        TopicState topic = state.admit(id, true);
+        beginInput(nowNanos);
+        TopicState topic = state.admitStream(id, true);
         if (topic == null) {
             state.emit(new LiveEffect.PublisherFailed(
                     id, "this node has reached its stream limit (banyan.live.stream-limit)"));
         } else {
             StreamState stream = new StreamState(id, topic, true);
             state.add(stream);
-            stream.restart(StreamPosition.START);
-            state.memory.began();
+            stream.restartLog(StreamPosition.START);
+            state.memory.logOpened();
             subscribers.streamBegan(stream);
             announcer.announceToNeighbours(stream);
             state.touch(stream);
         }
-        return finish();
+        return finishInput();
     }
 
     /**
      * Records that a local publisher has appended bytes to its log, within the limit of {@link
-     * LiveEffect.PublisherMay}. Further work is deferred until {@link #settle}.
+     * LiveEffect.RaisePublishLimit}. Further work is deferred until {@link #settle}.
      *
      * @param last the last message boundary in the log
      * @param nextEnd the end offset of the next message, or {@link StreamPosition#UNKNOWN} while its header is
@@ -248,13 +248,13 @@ public final class LiveCore {
     public List<LiveEffect> published(long nowNanos, StreamId id, long bytes, StreamPosition last, long nextEnd) {
         state.nowNanos = nowNanos;
         StreamState stream = state.streams.get(id);
-        if (stream == null || !stream.local || stream.isEnded() || stream.have + bytes > stream.limit) {
+        if (stream == null || !stream.local || stream.isEnded() || stream.logEnd + bytes > stream.creditEnd) {
             throw new IllegalStateException("published " + bytes + " bytes for which " + id + " has no room");
         }
-        stream.have += bytes;
-        state.flowBytes += bytes;
+        stream.logEnd += bytes;
+        state.trafficBytes += bytes;
 
-        stream.appended(last, nextEnd, retention.markStepBytes());
+        stream.appended(last, nextEnd, retention.boundarySpacingBytes());
         state.touch(stream);
         unsettled = true;
         return state.takeEffects();
@@ -262,23 +262,23 @@ public final class LiveCore {
 
     /** Closes a local publisher. The stream ends after its last complete message. */
     public List<LiveEffect> publisherClosed(long nowNanos, StreamId id) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         StreamState stream = state.streams.get(id);
         if (stream != null) {
-            endings.closed(stream);
+            endings.endLocalStream(stream);
         }
-        return finish();
+        return finishInput();
     }
 
     /** Requests a {@link LiveEffect.ReceiptReady} for message {@code number}, which ends at the offset {@code end}. */
-    public List<LiveEffect> receiptAsked(long nowNanos, StreamId id, long number, long end) {
-        begin(nowNanos);
-        receipts.asked(id, number, end);
+    public List<LiveEffect> receiptRequested(long nowNanos, StreamId id, long number, long end) {
+        beginInput(nowNanos);
+        receipts.requested(id, number, end);
         StreamState stream = state.streams.get(id);
         if (stream != null) {
-            announcer.awaited(stream, end);
+            announcer.acknowledgementAwaited(stream, end);
         }
-        return finish();
+        return finishInput();
     }
 
     // ---- subscriptions
@@ -300,9 +300,9 @@ public final class LiveCore {
             StartAt start,
             SlowPolicy policy,
             Predicate<StreamId> refuses) {
-        begin(nowNanos);
-        subscribers.subscribed(subscription, topic, start, policy, refuses);
-        return finish();
+        beginInput(nowNanos);
+        subscribers.subscribe(subscription, topic, start, policy, refuses);
+        return finishInput();
     }
 
     /**
@@ -310,25 +310,25 @@ public final class LiveCore {
      * Messages may then be delivered twice, so use this only for topics whose subscriptions all ignore duplicates.
      */
     public List<LiveEffect> forgeryFound(long nowNanos, StreamId id) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         StreamState stream = state.streams.get(id);
         if (stream != null) {
             upstreams.rewind(stream);
         }
-        return finish();
+        return finishInput();
     }
 
     public List<LiveEffect> unsubscribed(long nowNanos, long subscription) {
-        begin(nowNanos);
-        subscribers.unsubscribed(subscription);
-        return finish();
+        beginInput(nowNanos);
+        subscribers.unsubscribe(subscription);
+        return finishInput();
     }
 
     /** Raises a subscription's credit, in bytes since its start. Credit never decreases. */
-    public List<LiveEffect> granted(long nowNanos, long subscription, long bytes) {
-        begin(nowNanos);
-        subscribers.granted(subscription, bytes);
-        return finish();
+    public List<LiveEffect> creditGranted(long nowNanos, long subscription, long bytes) {
+        beginInput(nowNanos);
+        subscribers.raiseCreditTo(subscription, bytes);
+        return finishInput();
     }
 
     // ---- time
@@ -338,22 +338,22 @@ public final class LiveCore {
         long pauseNanos = totalNanos - state.pausedNanos;
         state.nowNanos = nowNanos;
         state.pausedNanos = totalNanos;
-        absences.paused(pauseNanos);
+        absences.processPaused(pauseNanos);
     }
 
     /**
      * Interrupts the subscriptions in this subtree, because the monotonic clock stood still, as in a suspended machine.
      */
     public List<LiveEffect> clockJumped(long nowNanos) {
-        begin(nowNanos);
+        beginInput(nowNanos);
         absences.interruptSubtree();
-        return finish();
+        return finishInput();
     }
 
     /** Runs the timers that are due. It is safe to call this before {@link #nextWakeNanos}. */
     public List<LiveEffect> tick(long nowNanos) {
-        begin(nowNanos);
-        return finish();
+        beginInput(nowNanos);
+        return finishInput();
     }
 
     /** Completes the deferred work. The shell calls this when no further input is waiting. */
@@ -363,12 +363,12 @@ public final class LiveCore {
         return state.takeEffects();
     }
 
-    private void begin(long nowNanos) {
+    private void beginInput(long nowNanos) {
         state.nowNanos = nowNanos;
         settleAll();
     }
 
-    private List<LiveEffect> finish() {
+    private List<LiveEffect> finishInput() {
         unsettled = true;
         settleAll();
         return state.takeEffects();
@@ -379,9 +379,10 @@ public final class LiveCore {
         long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
         next = Math.min(next, Math.min(state.archive.nextWakeNanos(), fetches.nextWakeNanos()));
         next = Math.min(
-                next, Math.min(absences.nextWakeNanos(), Math.min(roster.staleCounts.nextWakeNanos(), handOverNanos)));
+                next,
+                Math.min(absences.nextWakeNanos(), Math.min(roster.staleCounts.nextWakeNanos(), earliestLeaveNanos)));
         next = Math.min(next, Math.min(interests.nextWakeNanos(), subscribers.pendingCounts.nextWakeNanos()));
-        return Math.min(Math.min(next, state.timedNanos), state.memory.nextWakeNanos());
+        return Math.min(Math.min(next, state.earliestTimerNanos), state.memory.nextWakeNanos());
     }
 
     private long nextWakeNanos(StreamState stream) {
@@ -402,12 +403,12 @@ public final class LiveCore {
 
     /** Whether this node has no path to the root, or the root still expects a disconnected member to return. */
     public boolean isPartitioned() {
-        return state.partial;
+        return state.treeIncomplete;
     }
 
     /** Returns the current resource usage and the counters. */
-    public LiveUse use() {
-        return new LiveUse(
+    public LiveUsage resourceUsage() {
+        return new LiveUsage(
                 state.topics.size(),
                 state.streams.size(),
                 (int) state.streams.values().stream()
@@ -420,15 +421,15 @@ public final class LiveCore {
     }
 
     /** Returns the number of stream bytes that this node has published or received so far. */
-    public long flowBytes() {
-        return state.flowBytes;
+    public long trafficBytes() {
+        return state.trafficBytes;
     }
 
     /** Returns the known topics, sorted by name. */
-    public List<TopicUse> topics() {
+    public List<TopicStatistics> topics() {
         return state.topics.values().stream()
                 .filter(topic -> !topic.isPattern())
-                .map(TopicUse::of)
+                .map(TopicStatistics::of)
                 .toList();
     }
 
@@ -442,13 +443,15 @@ public final class LiveCore {
      *   <li>If this node is the root, it no longer waits for its children to confirm that it is leaving.
      * </ul>
      */
-    public boolean isDrained() {
+    public boolean canLeaveWithoutLoss() {
         for (StreamState stream : state.streams.values()) {
-            if (stream.local && stream.floor < stream.last.offset()) {
+            if (stream.local && stream.floor < stream.lastBoundary.offset()) {
                 return false;
             }
         }
-        return handOverNanos == Long.MAX_VALUE && !fetches.isSupplyingOwn() && !absences.awaitsFarewell();
+        return earliestLeaveNanos == Long.MAX_VALUE
+                && !fetches.isSupplyingLocalStream()
+                && !absences.awaitsLeaveConfirmation();
     }
 
     /** Runs the due timers, and settles every stream and topic that inputs have touched. */
@@ -457,8 +460,8 @@ public final class LiveCore {
             return;
         }
         unsettled = false;
-        if (state.nowNanos >= handOverNanos) {
-            handOverNanos = Long.MAX_VALUE;
+        if (state.nowNanos >= earliestLeaveNanos) {
+            earliestLeaveNanos = Long.MAX_VALUE;
         }
         subscribers.pendingCounts.tick();
         roster.staleCounts.tick(reports::demoted);
@@ -466,7 +469,7 @@ public final class LiveCore {
         absences.tick();
         interests.tick();
         runDueTimers();
-        shareMemory();
+        redistributeMemoryIfDue();
         settleTopics();
         settleTouched();
         settleTopics();
@@ -495,7 +498,7 @@ public final class LiveCore {
             for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
                 settle(stream);
             }
-            pump();
+            pumpOutlets();
             subscribers.catchUp();
         }
     }
@@ -508,24 +511,24 @@ public final class LiveCore {
     }
 
     private void runDueTimers() {
-        if (state.nowNanos < state.timedNanos) {
+        if (state.nowNanos < state.earliestTimerNanos) {
             return;
         }
-        state.timedNanos = Long.MAX_VALUE;
-        for (StreamState stream : List.copyOf(state.timed)) {
+        state.earliestTimerNanos = Long.MAX_VALUE;
+        for (StreamState stream : List.copyOf(state.streamsWithTimer)) {
             if (state.nowNanos >= nextWakeNanos(stream)) {
                 slowWatch.tick(stream);
                 state.touch(stream);
             } else {
-                state.timedNanos = Math.min(state.timedNanos, nextWakeNanos(stream));
+                state.earliestTimerNanos = Math.min(state.earliestTimerNanos, nextWakeNanos(stream));
             }
         }
     }
 
-    private void shareMemory() {
-        if (state.memory.isDue(state.nowNanos)) {
+    private void redistributeMemoryIfDue() {
+        if (state.memory.isRedistributionDue(state.nowNanos)) {
             state.memory.redistributed(state.nowNanos);
-            state.streams.values().forEach(retention::share);
+            state.streams.values().forEach(retention::reclaimMemory);
         }
     }
 
@@ -534,47 +537,47 @@ public final class LiveCore {
             fetches.settle(stream);
             return;
         }
-        stream.timeline.reached(stream.last.number(), state.elapsedNanos());
+        stream.timeline.recordPublishedBy(stream.lastBoundary.number(), state.elapsedNanos());
         dropIfUnwanted(stream);
         upstreams.reconsider(stream);
         retention.update(stream);
         stream.offerToReaders(state);
-        announcer.changed(stream);
+        announcer.logChanged(stream);
         subscribers.endFinishedReaders(stream);
         endings.forgetIfStranded(stream);
-        if (endings.isOver(stream)) {
+        if (endings.prepareToArchive(stream)) {
             publishedAsRoot |= stream.local && state.root;
             endings.archive(stream);
-            state.timed.remove(stream);
+            state.streamsWithTimer.remove(stream);
             return;
         }
         reports.changed(stream);
         rootDuty.changed(stream);
         long wake = nextWakeNanos(stream);
         if (wake == Long.MAX_VALUE) {
-            state.timed.remove(stream);
+            state.streamsWithTimer.remove(stream);
         } else {
-            state.timed.add(stream);
-            state.timedNanos = Math.min(state.timedNanos, wake);
+            state.streamsWithTimer.add(stream);
+            state.earliestTimerNanos = Math.min(state.earliestTimerNanos, wake);
         }
     }
 
-    /** Discards a log that nobody wants, unless a parent holds irrevocable credit ({@link StreamState#ahead}). */
+    /** Discards a log that nobody wants, unless a parent holds irrevocable credit ({@link StreamState#grantAheadChannel}). */
     private void dropIfUnwanted(StreamState stream) {
-        if (stream.held && !stream.local && stream.ahead == null && !stream.topic.isWanted()) {
-            stream.held = false;
+        if (stream.hasLog && !stream.local && stream.grantAheadChannel == null && !stream.topic.isWanted()) {
+            stream.hasLog = false;
             stream.resetStallTimer();
-            state.memory.ended(stream);
-            state.emit(new LiveEffect.Discard(stream.id));
+            state.memory.logClosed(stream);
+            state.emit(new LiveEffect.DiscardLog(stream.id));
             for (Channel channel : stream.channels) {
-                channel.out.close();
+                channel.sendCursor.close();
             }
         }
     }
 
-    private void pump() {
-        for (Outlet outlet = state.offered.poll(); outlet != null; outlet = state.offered.poll()) {
-            outlet.pump(state);
+    private void pumpOutlets() {
+        for (Outlet outlet = state.readyOutlets.poll(); outlet != null; outlet = state.readyOutlets.poll()) {
+            outlet.transferQueued(state);
         }
     }
 }

@@ -45,10 +45,10 @@ public sealed interface LiveEffect {
     }
 
     /** Empties the log and restarts it at a message boundary. */
-    record Restart(StreamId stream, StreamPosition at) implements LiveEffect {
+    record RestartLog(StreamId stream, StreamPosition at) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.restart(this);
+            visitor.restartLog(this);
         }
     }
 
@@ -61,18 +61,18 @@ public sealed interface LiveEffect {
     }
 
     /** Discards the log. */
-    record Discard(StreamId stream) implements LiveEffect {
+    record DiscardLog(StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.discard(this);
+            visitor.discardLog(this);
         }
     }
 
     /** Allows the local publisher to write up to an offset, which never decreases. */
-    record PublisherMay(StreamId stream, long until) implements LiveEffect {
+    record RaisePublishLimit(StreamId stream, long until) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.publisherMay(this);
+            visitor.raisePublishLimit(this);
         }
     }
 
@@ -108,10 +108,10 @@ public sealed interface LiveEffect {
     }
 
     /** Reports the root's count of the members that subscribe to a local publisher's topic. */
-    record AudienceChanged(StreamId stream, int members) implements LiveEffect {
+    record SubscriberCountChanged(StreamId stream, int members) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.audienceChanged(this);
+            visitor.subscriberCountChanged(this);
         }
     }
 
@@ -135,14 +135,14 @@ public sealed interface LiveEffect {
      * Reports that the subscription starts reading a stream.
      *
      * @param at the message boundary at which the delivered bytes begin
-     * @param fromNumber the number of the first message wanted, or {@link StreamStarted#GO_ON}. The reader skips
+     * @param fromNumber the number of the first message wanted, or {@link StreamStarted#AFTER_LAST_DELIVERED}. The reader skips
      *     earlier messages. If delivery begins after this message, the messages in between are missing.
      */
     record StreamStarted(long subscription, StreamId stream, StreamPosition at, long fromNumber) implements LiveEffect {
         /**
          * The value of {@code fromNumber} that stands for the message after the last one delivered from this stream.
          */
-        public static final long GO_ON = 0;
+        public static final long AFTER_LAST_DELIVERED = 0;
 
         @Override
         public void accept(Visitor visitor) {
@@ -178,10 +178,10 @@ public sealed interface LiveEffect {
     }
 
     /** Ends a subscription that was too slow and has the policy {@link SlowPolicy#DISCONNECT}. */
-    record SubscriptionCut(long subscription, StreamId stream) implements LiveEffect {
+    record DisconnectSubscription(long subscription, StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.subscriptionCut(this);
+            visitor.disconnectSubscription(this);
         }
     }
 
@@ -217,18 +217,18 @@ public sealed interface LiveEffect {
      * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
      * @param stalledNanos a lower bound of the stall's duration so far
      */
-    record ReceiverBlocks(NodeId receiver, StreamId stream, long stalledNanos) implements LiveEffect {
+    record BlockedByReceiver(NodeId receiver, StreamId stream, long stalledNanos) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.receiverBlocks(this);
+            visitor.blockedByReceiver(this);
         }
     }
 
     /** Reports that a neighbour has found this node too slow, and no longer waits for this node to receive the stream. */
-    record DemotedHere(NodeId neighbour, StreamId stream) implements LiveEffect {
+    record DemotedByNeighbour(NodeId neighbour, StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.demotedHere(this);
+            visitor.demotedByNeighbour(this);
         }
     }
 
@@ -238,10 +238,10 @@ public sealed interface LiveEffect {
      * @param what describes the item in a warning to the operator
      * @param setting the limit's key under {@code banyan.live}
      */
-    record Refused(String what, String setting) implements LiveEffect {
+    record LimitReached(String what, String setting) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.refused(this);
+            visitor.limitReached(this);
         }
     }
 
@@ -261,11 +261,11 @@ public sealed interface LiveEffect {
         }
     }
 
-    /** Reports that a stream was archived, so its log will rarely be read. The log is kept until {@link Discard}. */
-    record Retire(StreamId stream) implements LiveEffect {
+    /** Reports that a stream was archived, so its log will rarely be read. The log is kept until {@link DiscardLog}. */
+    record RetireLog(StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.retire(this);
+            visitor.retireLog(this);
         }
     }
 
@@ -279,19 +279,19 @@ public sealed interface LiveEffect {
 
         void drop(Drop effect);
 
-        void restart(Restart effect);
+        void restartLog(RestartLog effect);
 
         void release(Release effect);
 
-        void discard(Discard effect);
+        void discardLog(DiscardLog effect);
 
-        void publisherMay(PublisherMay effect);
+        void raisePublishLimit(RaisePublishLimit effect);
 
         void publisherFailed(PublisherFailed effect);
 
         void receiptReady(ReceiptReady effect);
 
-        void audienceChanged(AudienceChanged effect);
+        void subscriberCountChanged(SubscriberCountChanged effect);
 
         void subscriptionFailed(SubscriptionFailed effect);
 
@@ -305,7 +305,7 @@ public sealed interface LiveEffect {
 
         void streamEnded(StreamEnded effect);
 
-        void subscriptionCut(SubscriptionCut effect);
+        void disconnectSubscription(DisconnectSubscription effect);
 
         void neighbourDemoted(NeighbourDemoted effect);
 
@@ -313,16 +313,16 @@ public sealed interface LiveEffect {
 
         void subscriberDemoted(SubscriberDemoted effect);
 
-        void receiverBlocks(ReceiverBlocks effect);
+        void blockedByReceiver(BlockedByReceiver effect);
 
-        void demotedHere(DemotedHere effect);
+        void demotedByNeighbour(DemotedByNeighbour effect);
 
-        void refused(Refused effect);
+        void limitReached(LimitReached effect);
 
         void failLink(FailLink effect);
 
         void subscriptionInterrupted(SubscriptionInterrupted effect);
 
-        void retire(Retire effect);
+        void retireLog(RetireLog effect);
     }
 }

@@ -15,7 +15,7 @@ public final class LiveFeed {
     @FunctionalInterface
     public interface Call {
         /** Makes the call and returns the core's effects. */
-        List<LiveEffect> on(LiveCore core, long nowNanos);
+        List<LiveEffect> applyTo(LiveCore core, long nowNanos);
     }
 
     private final LiveCore core;
@@ -39,7 +39,7 @@ public final class LiveFeed {
     }
 
     /** Queues an input and calls {@link #run}. */
-    public void tell(long nowNanos, Call input) {
+    public void addAndRun(long nowNanos, Call input) {
         add(input);
         run(nowNanos);
     }
@@ -52,14 +52,14 @@ public final class LiveFeed {
     }
 
     /** Queues an input that reports appended bytes, ahead of all inputs from {@link #add}. */
-    public void appended(Call input) {
+    public void addAppendInput(Call input) {
         if (!closed) {
             appends.add(input);
         }
     }
 
     /** Whether any input is queued. */
-    public boolean isWaiting() {
+    public boolean hasQueuedInput() {
         return !inputs.isEmpty() || !appends.isEmpty();
     }
 
@@ -74,7 +74,7 @@ public final class LiveFeed {
             while (more && !closed) {
                 Call next = appends.isEmpty() ? inputs.poll() : appends.poll();
                 core.paused(nowNanos, host.pausedNanos(nowNanos));
-                List<LiveEffect> effects = next == null ? core.settle(nowNanos) : next.on(core, nowNanos);
+                List<LiveEffect> effects = next == null ? core.settle(nowNanos) : next.applyTo(core, nowNanos);
                 for (int i = 0; i < effects.size() && !closed; i++) {
                     effects.get(i).accept(host);
                 }

@@ -17,7 +17,7 @@ public record LiveInspection(LiveCore core) {
     }
 
     /** Returns the root from which this node last received low watermarks; empty before the first one. */
-    public Optional<NodeId> floorsBy() {
+    public Optional<NodeId> watermarkRoot() {
         return Optional.ofNullable(core.state.term).map(RootTerm::root);
     }
 
@@ -27,7 +27,7 @@ public record LiveInspection(LiveCore core) {
     }
 
     /** Whether {@code member} is this node, or is known to be in its subtree. */
-    public boolean counts(NodeId member) {
+    public boolean isInSubtree(NodeId member) {
         return member.equals(core.state.self) || core.roster.contains(member);
     }
 
@@ -38,11 +38,11 @@ public record LiveInspection(LiveCore core) {
     }
 
     /** Whether the child has requested the topic, or a pattern that matches it. */
-    public boolean wants(String topic, NodeId child) {
+    public boolean hasChildRequested(String topic, NodeId child) {
         return core.state.topics.values().stream()
                 .filter(known -> known.name.equals(topic) || known.matches(topic))
                 .anyMatch(known -> core.state.links.values().stream()
-                        .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number)));
+                        .anyMatch(link -> link.peer.equals(child) && known.countsByChild.containsKey(link.number)));
     }
 
     /** Returns the stream's status at this node; null if the stream is not in the stream table. */
@@ -52,7 +52,13 @@ public record LiveInspection(LiveCore core) {
             return null;
         }
         return new StreamStatus(
-                stream.held, stream.low, stream.stored, stream.have, stream.limit, stream.floor, stream.isEnded());
+                stream.hasLog,
+                stream.firstBoundary,
+                stream.logStart,
+                stream.logEnd,
+                stream.creditEnd,
+                stream.floor,
+                stream.isEnded());
     }
 
     /** Whether the child is excluded from the stream's low watermark. */
@@ -73,12 +79,12 @@ public record LiveInspection(LiveCore core) {
      * At the root: whether the low watermark ignores a missing member, because the member was already excluded when it
      * disconnected.
      */
-    public boolean isGivenUp(StreamId id, NodeId member) {
-        return core.roster.isGivenUp(member, id);
+    public boolean wasExcludedWhenCutOff(StreamId id, NodeId member) {
+        return core.roster.wasExcludedWhenCutOff(member, id);
     }
 
     /** Whether the stream has ended and is in this node's archive. */
-    public boolean isDead(StreamId id) {
-        return core.endings.isDead(id);
+    public boolean isArchived(StreamId id) {
+        return core.endings.isArchived(id);
     }
 }

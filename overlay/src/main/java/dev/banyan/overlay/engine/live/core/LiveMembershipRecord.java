@@ -20,7 +20,7 @@ import java.util.Optional;
 public record LiveMembershipRecord(NodeId node, long number, Optional<NodeId> parent, boolean gone)
         implements RosterRecord<LiveMembershipRecord> {
     @Override
-    public LiveMembershipRecord ended() {
+    public LiveMembershipRecord asEnded() {
         return new LiveMembershipRecord(node, number, Optional.empty(), false);
     }
 }

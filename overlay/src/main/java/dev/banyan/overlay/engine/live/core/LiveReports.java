@@ -19,17 +19,17 @@ import java.util.stream.Stream;
  * <p>This class also tracks the <em>omitted</em> members: demoted members, which acknowledgements list by name and do not count.
  */
 final class LiveReports {
-    private static final int ENTRY_BYTES = 40;
+    private static final int ESTIMATED_ENTRY_BYTES = 40;
     /**
      * At least this many stream bytes between two reports count as steady traffic, during which reports are sent less often.
      * Fewer bytes are typically a message or two, whose publisher may be waiting for an acknowledgement.
      */
-    private static final long FLOW_BYTES_MIN = 65_536;
+    private static final long STEADY_TRAFFIC_BYTES_MIN = 65_536;
 
-    private static final int WINDOW_DIVISOR = 8;
+    private static final int STEADY_TRAFFIC_WINDOW_DIVISOR = 8;
 
     /** The minimum interval between reports, and between the root's low watermarks, while no change is urgent. */
-    static final long CALM_NANOS = 50_000_000;
+    static final long NON_URGENT_INTERVAL_NANOS = 50_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
@@ -38,8 +38,8 @@ final class LiveReports {
     private final LiveState state;
     private final LiveRoster roster;
     private final Announcer announcer;
-    private final LinkedHashSet<StreamState> streamNews = new LinkedHashSet<>();
-    private final TreeSet<String> topicNews = new TreeSet<>();
+    private final LinkedHashSet<StreamState> changedStreams = new LinkedHashSet<>();
+    private final TreeSet<String> changedTopics = new TreeSet<>();
     private final TreeMap<String, SubscriberCount> reportedCounts = new TreeMap<>();
     private final LinkedHashMap<StreamState, Extent> reportedExtents = new LinkedHashMap<>();
     private final List<Departed> departed = new ArrayList<>();
@@ -54,13 +54,13 @@ final class LiveReports {
     private int reportedHeight;
     private long dueNanos;
     /** Replaces {@link #dueNanos} under steady traffic, if only offsets have changed. */
-    private long flowDueNanos;
+    private long steadyTrafficDueNanos;
 
-    private long reportedFlowBytes;
+    private long trafficBytesAtLastReport;
     /** The time of the next report while no change is urgent, used instead of {@link #dueNanos}. */
-    private long calmDueNanos;
+    private long nonUrgentDueNanos;
 
-    /** Whether a pending change of a stream is urgent; see {@link StreamState#isNewsUrgent}. */
+    /** Whether a pending change of a stream is urgent; see {@link StreamState#isReportUrgent}. */
     private boolean urgent;
 
     LiveReports(LiveState state, LiveRoster roster, Announcer announcer) {
@@ -73,47 +73,47 @@ final class LiveReports {
     /** Schedules a report of the full state for a new parent link. */
     void reportFullState() {
         parentLinkCount++;
-        state.involved |= hasReported;
+        state.mustReport |= hasReported;
         PeerLink parent = Objects.requireNonNull(state.parent);
-        state.earlyDrops.offer(null, parent);
+        state.earlyDrops.sendRecords(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
         hasReported = false;
         roster.reportAll();
         reportedCounts.clear();
         reportedExtents.clear();
-        streamNews.addAll(state.streams.values());
-        topicNews.addAll(state.topics.keySet());
+        changedStreams.addAll(state.streams.values());
+        changedTopics.addAll(state.topics.keySet());
         dueNanos = state.nowNanos;
         urgent = true;
         for (PeerLink link : state.links.values()) {
-            link.channels.values().stream().filter(channel -> channel.excluded).forEach(this::excluded);
+            link.channels.values().stream().filter(channel -> channel.excluded).forEach(this::reportSubtreeDemoted);
         }
     }
 
     void changed(StreamState stream) {
         if (state.parent != null) {
-            streamNews.add(stream);
-            urgent = urgent || stream.isNewsUrgent() || !reportedExtents.containsKey(stream);
+            changedStreams.add(stream);
+            urgent = urgent || stream.isReportUrgent() || !reportedExtents.containsKey(stream);
         }
     }
 
     void changed(String topic) {
         refusals.invalidate();
         if (state.parent != null) {
-            topicNews.add(topic);
+            changedTopics.add(topic);
         }
     }
 
     /** Handles a parent's confirmation that it has announced all streams of a requested topic or pattern. */
-    void confirmed(PeerLink parent, String name) {
+    void topicConfirmed(PeerLink parent, String name) {
         state.wasConfirmed = true;
         if (reportedCounts.containsKey(name)) {
-            parent.synced.add(name);
+            parent.confirmedTopics.add(name);
             changed(name);
         }
         TopicState topic = state.topics.get(name);
         if (topic != null) {
-            topic.synced = true;
+            topic.knowsAllStreams = true;
             topic.streams.values().forEach(this::changed);
             state.touch(topic);
         }
@@ -129,35 +129,35 @@ final class LiveReports {
         if (parent != state.parent || !reportedCounts.containsKey(key)) {
             return false;
         }
-        parent.synced.add(key);
+        parent.confirmedTopics.add(key);
         changed(key);
         return true;
     }
 
     void forget(StreamState stream) {
-        streamNews.remove(stream);
+        changedStreams.remove(stream);
         reportedExtents.remove(stream);
         recentDemotions.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
     }
 
-    void excluded(Channel child) {
-        roster.coveredBy(child.link.peer).forEach(member -> demoted(member, child.stream));
+    void reportSubtreeDemoted(Channel child) {
+        roster.subtreeOf(child.link.peer).forEach(member -> demoted(member, child.stream));
     }
 
     /**
      * Excludes a child that wants the topic but has refused a closed stream, so that acknowledgements omit its subtree.
      */
-    void excludeIfIgnoring(Channel channel) {
+    void excludeIfRefusing(Channel channel) {
         StreamState stream = channel.stream;
-        if (channel.ignored
+        if (channel.refusedByPeer
                 && !channel.excluded
                 && channel.link.isChild()
                 && stream.isEnded()
                 && stream.endCause == EndCause.CLOSED
-                && !stream.forgetting
+                && !stream.markedForArchiving
                 && stream.topic.isWantedThrough(channel.link.number)) {
             channel.excluded = true;
-            excluded(channel);
+            reportSubtreeDemoted(channel);
         }
     }
 
@@ -169,13 +169,13 @@ final class LiveReports {
      * Called at the root. Returns the members that the stream's acknowledgements must list as demoted, at most {@code
      * departedLimit} of them. They include members whose request for the topic was refused by an ancestor.
      */
-    List<Departed> omitted(StreamState stream) {
-        List<NodeId> refused = refusals.members(stream.id.topic());
-        if (stream.omitted.isEmpty() && refused.isEmpty()) {
+    List<Departed> omittedMembers(StreamState stream) {
+        List<NodeId> refused = refusals.refusedMembers(stream.id.topic());
+        if (stream.demotedMembers.isEmpty() && refused.isEmpty()) {
             return List.of();
         }
-        stream.omitted.removeIf(member -> !mayBeOmitted(member, stream));
-        return Stream.concat(stream.omitted.stream(), refused.stream())
+        stream.demotedMembers.removeIf(member -> !mayBeOmitted(member, stream));
+        return Stream.concat(stream.demotedMembers.stream(), refused.stream())
                 .distinct()
                 .limit(state.settings.departedLimit())
                 .map(member -> new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED))
@@ -199,7 +199,7 @@ final class LiveReports {
             return true;
         }
         if (member.equals(state.self)) {
-            return stream.isMissedHere();
+            return stream.isMissedLocally();
         }
         NodeId via = roster.via(member);
         boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
@@ -208,11 +208,11 @@ final class LiveReports {
                 return true;
             }
         }
-        return roster.isGivenUp(member, stream.id);
+        return roster.wasExcludedWhenCutOff(member, stream.id);
     }
 
     private static boolean omitsAnybody(Channel child) {
-        return child.excluded ? child.stream.topic.isWantedThrough(child.link.number) : child.demoted > 0;
+        return child.excluded ? child.stream.topic.isWantedThrough(child.link.number) : child.demotedMembers > 0;
     }
 
     private <T> void remember(Set<T> latest, T entry) {
@@ -225,11 +225,11 @@ final class LiveReports {
 
     private void departed(Departed member) {
         remember(recentDemotions, member);
-        member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.omitted, member.member()));
+        member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.demotedMembers, member.member()));
         if (departed.size() < state.settings.departedLimit()) {
             departed.add(member);
         } else {
-            state.refuse("departed member " + member.member() + " in acknowledgements", "departed-limit");
+            state.reportLimitReached("departed member " + member.member() + " in acknowledgements", "departed-limit");
         }
     }
 
@@ -255,22 +255,22 @@ final class LiveReports {
                 : child.channels.values().stream()
                         .filter(channel -> channel.excluded && !omitsAnybody(channel))
                         .toList();
-        report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
+        report.topics().forEach(audience -> interests.childRequestReceived(child, audience, roster.isAnybodyMissing()));
         if (!report.topics().isEmpty() || !report.memberRecords().isEmpty()) {
             refusals.invalidate();
         }
         for (Extent extent : report.extents()) {
             Channel channel = child.byPeerAlias(extent.stream());
             if (channel != null) {
-                channel.reported = true;
-                channel.least = extent.least();
-                channel.most = extent.most();
-                channel.stream.timeline.reached(extent.most().number(), state.elapsedNanos());
-                channel.demoted = extent.demoted();
-                channel.stream.publisherSaidBelow(channel, extent.published());
+                channel.hasExtent = true;
+                channel.lowestOffset = extent.least();
+                channel.highestPosition = extent.most();
+                channel.stream.timeline.recordPublishedBy(extent.most().number(), state.elapsedNanos());
+                channel.demotedMembers = extent.demoted();
+                channel.stream.setPublisherBelow(channel, extent.published());
                 channel.excluded &= !hasCaughtUp(channel);
                 state.touch(channel.stream);
-            } else if (child.isPeerAlias(extent.stream())) {
+            } else if (child.wasAssignedByPeer(extent.stream())) {
                 // This node has archived or refused the stream, but the stream is active at the child. This node may
                 // have wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce
                 // the stream again.
@@ -281,10 +281,10 @@ final class LiveReports {
         // listing them in acknowledgements when they unsubscribed.
         unwanted.stream()
                 .filter(channel -> channel.excluded && omitsAnybody(channel))
-                .forEach(this::excluded);
+                .forEach(this::reportSubtreeDemoted);
         report.departed().forEach(this::departed);
         if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
-            roster.coveredBy(child.peer)
+            roster.subtreeOf(child.peer)
                     .forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
         }
         demoteNewMembersIfExcluded(child, report.memberRecords());
@@ -305,23 +305,24 @@ final class LiveReports {
 
     /** Whether an excluded child has nearly caught up, so that the low watermark should wait for it again. */
     private boolean hasCaughtUp(Channel child) {
-        return child.least != Extent.NOBODY && child.least + state.settings.slowProgressBytes() >= child.stream.have;
+        return child.lowestOffset != Extent.NOBODY
+                && child.lowestOffset + state.settings.slowProgressBytes() >= child.stream.logEnd;
     }
 
     /** Returns the progress of this node's subtree in the stream. */
     Extent extent(StreamState stream, int alias) {
         long least = Extent.NOBODY;
-        StreamPosition most = stream.held ? stream.last : StreamPosition.START;
-        int demoted = (stream.isMissedHere() ? 1 : 0) + roster.staleCounts.overdueCount(stream);
+        StreamPosition most = stream.hasLog ? stream.lastBoundary : StreamPosition.START;
+        int demoted = (stream.isMissedLocally() ? 1 : 0) + roster.staleCounts.overdueCount(stream);
         // Include this node's own offset only if this node subscribes to the stream, publishes it, or is the root and
         // receives it on behalf of disconnected members. A node that only relays the stream must not lower the minimum,
         // because it may stop receiving the stream.
-        if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKept())) {
-            least = stream.held ? stream.have : 0;
+        if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKeptForOrphans())) {
+            least = stream.hasLog ? stream.logEnd : 0;
         }
-        for (int i = 0; i < stream.subscribers.size(); i++) {
-            Cursor cursor = stream.subscribers.get(i);
-            if (((SubscriptionState) cursor.outlet).holdsBack()) {
+        for (int i = 0; i < stream.localCursors.size(); i++) {
+            Cursor cursor = stream.localCursors.get(i);
+            if (((SubscriptionState) cursor.outlet).delaysAcknowledgements()) {
                 least = Math.min(least, cursor.offset);
             }
         }
@@ -331,9 +332,9 @@ final class LiveReports {
                 continue;
             }
             demoted = Math.min(SubscriberCount.MEMBERS_MAX, demoted + demotedBelow(child));
-            if (child.reported) {
-                most = most.compareTo(child.most) < 0 ? child.most : most;
-                least = child.excluded ? least : Math.min(least, child.least);
+            if (child.hasExtent) {
+                most = most.compareTo(child.highestPosition) < 0 ? child.highestPosition : most;
+                least = child.excluded ? least : Math.min(least, child.lowestOffset);
             }
         }
         boolean unsettled =
@@ -346,16 +347,16 @@ final class LiveReports {
         PeerLink parent = state.parent;
         return parent != null
                 && !state.root
-                && !parent.synced.contains(topic.name)
+                && !parent.confirmedTopics.contains(topic.name)
                 && reportedCounts.containsKey(topic.name)
-                && topic.audience().members() == 0;
+                && topic.subscriberCount().members() == 0;
     }
 
     private int demotedBelow(Channel child) {
         if (!child.excluded) {
-            return child.demoted;
+            return child.demotedMembers;
         }
-        SubscriberCount audience = child.stream.topic.children.get(child.link.number);
+        SubscriberCount audience = child.stream.topic.countsByChild.get(child.link.number);
         if (audience != null) {
             return audience.members();
         }
@@ -381,11 +382,11 @@ final class LiveReports {
     }
 
     private boolean awaitsChildOffset(StreamState stream, TopicState wanted) {
-        for (int link : wanted.children.keySet()) {
+        for (int link : wanted.countsByChild.keySet()) {
             PeerLink child = state.links.get(link);
             Channel channel = child == null ? null : child.channels.get(stream.id);
-            boolean isOver = channel != null && channel.ignored && stream.isEnded();
-            if (child != null && !isOver && (channel == null || (!channel.reported && !channel.excluded))) {
+            boolean isOver = channel != null && channel.refusedByPeer && stream.isEnded();
+            if (child != null && !isOver && (channel == null || (!channel.hasExtent && !channel.excluded))) {
                 return true;
             }
         }
@@ -394,14 +395,14 @@ final class LiveReports {
 
     void tick() {
         PeerLink parent = state.parent;
-        if (parent == null || state.nowNanos < nextDueNanos() || !hasNews() || isAnyAppending()) {
+        if (parent == null || state.nowNanos < nextDueNanos() || !hasChangesToReport() || isAnyAppending()) {
             return;
         }
         List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         if (!hasReported) {
             memberRecords.add(new LiveMembershipRecord(state.self, parentLinkCount, Optional.of(parent.peer), false));
         }
-        memberRecords.addAll(roster.takeNews(Integer.MAX_VALUE));
+        memberRecords.addAll(roster.takeRecordsToReport(Integer.MAX_VALUE));
         List<SubscriberCount> topics = takeTopics(parent);
         List<Extent> extents = takeExtents(parent);
         List<Departed> latest = takeDeparted();
@@ -410,8 +411,8 @@ final class LiveReports {
         List<Departed> gone = hasReported ? latest : List.copyOf(recentDemotions);
         hasReported = true;
         reportedHeight = height();
-        refusals.sendWith(new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, gone), parent);
-        scheduleNextReport((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
+        refusals.sendWithReport(new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, gone), parent);
+        scheduleNextReport((long) ESTIMATED_ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
     }
 
     /**
@@ -419,7 +420,7 @@ final class LiveReports {
      * delayed until the boundaries are known, so that its byte offsets and message numbers are consistent.
      */
     private boolean isAnyAppending() {
-        for (StreamState stream : streamNews) {
+        for (StreamState stream : changedStreams) {
             if (stream.appending) {
                 return true;
             }
@@ -431,36 +432,37 @@ final class LiveReports {
         long byRate = bytes * SECOND_NANOS / state.settings.reportBytesPerSecond();
         long most = state.settings.reportIntervalMax().toNanos();
         dueNanos = state.nowNanos + Math.max(state.settings.reportInterval().toNanos(), Math.min(byRate, most));
-        flowDueNanos = Math.max(
+        steadyTrafficDueNanos = Math.max(
                 dueNanos, state.nowNanos + state.settings.reportIntervalFlow().toNanos());
-        reportedFlowBytes = state.flowBytes;
-        calmDueNanos = Math.max(dueNanos, state.nowNanos + CALM_NANOS);
+        trafficBytesAtLastReport = state.trafficBytes;
+        nonUrgentDueNanos = Math.max(dueNanos, state.nowNanos + NON_URGENT_INTERVAL_NANOS);
         urgent = false;
     }
 
     private long nextDueNanos() {
-        if (!hasReported || !topicNews.isEmpty() || roster.hasNews() || !departed.isEmpty()) {
+        if (!hasReported || !changedTopics.isEmpty() || roster.hasRecordsToReport() || !departed.isEmpty()) {
             return dueNanos;
         }
-        return !urgent ? calmDueNanos : isSteadyTraffic() ? flowDueNanos : dueNanos;
+        return !urgent ? nonUrgentDueNanos : isSteadyTraffic() ? steadyTrafficDueNanos : dueNanos;
     }
 
     /**
-     * Whether the stream bytes since the last report count as steady traffic: at least {@link #FLOW_BYTES_MIN}, but
+     * Whether the stream bytes since the last report count as steady traffic: at least {@link #STEADY_TRAFFIC_BYTES_MIN}, but
      * less than an eighth of a stream's flow-control window. More traffic could fill the window before the next report.
      */
     private boolean isSteadyTraffic() {
-        long bytes = state.flowBytes - reportedFlowBytes;
-        return bytes >= FLOW_BYTES_MIN && bytes < state.settings.windowBytes() / WINDOW_DIVISOR;
+        long bytes = state.trafficBytes - trafficBytesAtLastReport;
+        return bytes >= STEADY_TRAFFIC_BYTES_MIN
+                && bytes < state.settings.windowBytes() / STEADY_TRAFFIC_WINDOW_DIVISOR;
     }
 
     private List<SubscriberCount> takeTopics(PeerLink parent) {
         List<SubscriberCount> topics = new ArrayList<>();
-        for (String name : topicNews) {
+        for (String name : changedTopics) {
             TopicState topic = state.topics.get(name);
             SubscriberCount none = new SubscriberCount(name, 0, false);
-            SubscriberCount now = topic == null ? none : topic.audience();
-            if (topic != null && !topic.synced && parent.synced.remove(name)) {
+            SubscriberCount now = topic == null ? none : topic.subscriberCount();
+            if (topic != null && !topic.knowsAllStreams && parent.confirmedTopics.remove(name)) {
                 // The topic became unused, and is wanted again before the old request was withdrawn. New subscriptions
                 // need a new confirmation, and the parent confirms only new requests, so withdraw the old request
                 // first.
@@ -470,36 +472,36 @@ final class LiveReports {
             SubscriberCount reported = reportedCounts.getOrDefault(name, none);
             // Withdraw a request only after the parent has confirmed it. A late confirmation could otherwise be
             // mistaken for the confirmation of the next request.
-            boolean waitsForAnswer = now.members() == 0 && !parent.synced.contains(name);
+            boolean waitsForAnswer = now.members() == 0 && !parent.confirmedTopics.contains(name);
             if (!now.equals(reported) && !waitsForAnswer) {
                 topics.add(now);
                 if (now.members() == 0) {
-                    parent.synced.remove(name);
+                    parent.confirmedTopics.remove(name);
                     reportedCounts.remove(name);
                     if (topic != null && !state.root) {
                         // After the withdrawal, the parent stops announcing the topic's new streams. A later
                         // subscription must therefore wait for a new confirmation.
-                        topic.synced = false;
+                        topic.knowsAllStreams = false;
                     }
                 } else {
                     reportedCounts.put(name, now);
                 }
             }
         }
-        topicNews.clear();
+        changedTopics.clear();
         return topics;
     }
 
     private List<Extent> takeExtents(PeerLink parent) {
         List<Extent> extents = new ArrayList<>();
-        for (StreamState stream : streamNews) {
+        for (StreamState stream : changedStreams) {
             announcer.announce(stream, parent);
             Extent now = extent(stream, parent.channel(stream).ownAlias);
             if (now.stream() != 0 && !now.equals(reportedExtents.put(stream, now))) {
                 extents.add(now);
             }
         }
-        streamNews.clear();
+        changedStreams.clear();
         return extents;
     }
 
@@ -517,28 +519,28 @@ final class LiveReports {
      */
     private boolean usesTopics() {
         return hasReported
-                || state.involved
+                || state.mustReport
                 || !state.streams.isEmpty()
                 || !state.subscriptions.isEmpty()
                 || roster.size() > 0
-                || roster.hasNews();
+                || roster.hasRecordsToReport();
     }
 
-    private boolean hasNews() {
+    private boolean hasChangesToReport() {
         return usesTopics() && isAnythingNew();
     }
 
     private boolean isAnythingNew() {
         return !hasReported
-                || !streamNews.isEmpty()
-                || !topicNews.isEmpty()
-                || roster.hasNews()
+                || !changedStreams.isEmpty()
+                || !changedTopics.isEmpty()
+                || roster.hasRecordsToReport()
                 || !departed.isEmpty()
-                || refusals.hasNews()
+                || refusals.hasUnreportedChanges()
                 || height() != reportedHeight;
     }
 
     long nextWakeNanos() {
-        return state.parent != null && hasNews() ? nextDueNanos() : Long.MAX_VALUE;
+        return state.parent != null && hasChangesToReport() ? nextDueNanos() : Long.MAX_VALUE;
     }
 }

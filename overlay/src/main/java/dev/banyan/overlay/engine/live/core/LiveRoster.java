@@ -18,7 +18,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
 
     private final LiveState state;
     /** At the root: for each missing member, the streams from which it was excluded when it was disconnected. */
-    private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
+    private final TreeMap<NodeId, SortedSet<StreamId>> excludedStreamsByMember = new TreeMap<>();
 
     private final List<Departed> departed = new ArrayList<>();
 
@@ -31,7 +31,8 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     /** At the root: whether the stream's low watermark waits for a missing member to return. */
     boolean awaitsMissing(StreamId stream) {
         for (NodeId top : missing()) {
-            if (!isGivenUp(top, stream) || below(top).stream().anyMatch(member -> !isGivenUp(member, stream))) {
+            if (!wasExcludedWhenCutOff(top, stream)
+                    || descendants(top).stream().anyMatch(member -> !wasExcludedWhenCutOff(member, stream))) {
                 return true;
             }
         }
@@ -39,8 +40,8 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     }
 
     /** Whether the missing member was excluded from the stream when it was cut off, so that the low watermark does not wait for it. */
-    boolean isGivenUp(NodeId member, StreamId stream) {
-        SortedSet<StreamId> streams = givenUp.get(member);
+    boolean wasExcludedWhenCutOff(NodeId member, StreamId stream) {
+        SortedSet<StreamId> streams = excludedStreamsByMember.get(member);
         return streams != null && streams.contains(stream);
     }
 
@@ -56,7 +57,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     }
 
     /** Returns the members of the child's subtree, including the child. */
-    List<NodeId> coveredBy(NodeId child) {
+    List<NodeId> subtreeOf(NodeId child) {
         return memberRecords().stream()
                 .map(LiveMembershipRecord::node)
                 .filter(node -> child.equals(via(node)))
@@ -67,20 +68,20 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
      * Handles the closed link of a child.
      *
      * @param gone whether the child's process has exited, or the child is leaving the group
-     * @param tooSlowFor the streams whose low watermarks had excluded the child's subtree
+     * @param excludedFrom the streams whose low watermarks had excluded the child's subtree
      */
-    void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
+    void childLinkClosed(NodeId child, boolean gone, SortedSet<StreamId> excludedFrom) {
         Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;
         }
         // Skip the descendants that were already missing before the child's link closed. The closed link does not
         // change whether low watermarks wait for them.
-        List<NodeId> below = state.root && !tooSlowFor.isEmpty()
-                ? coveredBy(child).stream().filter(node -> !isMissing(node)).toList()
+        List<NodeId> below = state.root && !excludedFrom.isEmpty()
+                ? subtreeOf(child).stream().filter(node -> !isMissing(node)).toList()
                 : List.of();
         apply(child, List.of(new LiveMembershipRecord(child, known.get().number(), Optional.empty(), gone)));
-        below.stream().filter(this::isMissing).forEach(node -> givenUp.put(node, tooSlowFor));
+        below.stream().filter(this::isMissing).forEach(node -> excludedStreamsByMember.put(node, excludedFrom));
     }
 
     /** Whether any member has left or was evicted since the last {@link #takeDeparted}. */
@@ -106,22 +107,22 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
 
     @Override
     protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
-        givenUp.remove(now.node());
+        excludedStreamsByMember.remove(now.node());
         staleCounts.rosterChanged(now.node());
     }
 
     @Override
-    protected void forgotten(LiveMembershipRecord last, Loss loss) {
-        givenUp.remove(last.node());
+    protected void memberRemoved(LiveMembershipRecord last, RemovalCause loss) {
+        excludedStreamsByMember.remove(last.node());
         staleCounts.rosterChanged(last.node());
-        if (loss != Loss.DETACHED) {
-            Departed.Cause cause = loss == Loss.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
+        if (loss != RemovalCause.DETACHED) {
+            Departed.Cause cause = loss == RemovalCause.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
             departed.add(new Departed(last.node(), Optional.empty(), cause));
         }
     }
 
     @Override
     protected void refused(LiveMembershipRecord memberRecord) {
-        state.refuse("member " + memberRecord.node(), "roster-limit");
+        state.reportLimitReached("member " + memberRecord.node(), "roster-limit");
     }
 }

@@ -97,15 +97,16 @@ public record LiveSettings(
         Duration reportInterval = live.positiveDuration("report-interval", Duration.ofMillis(5));
         Duration reportIntervalFlow = live.positiveDuration("report-interval-flow", Duration.ofMillis(20));
         if (reportIntervalFlow.compareTo(reportInterval) < 0) {
-            throw live.bad(
-                    "report-interval-flow", "must not be less than report-interval, " + Durations.text(reportInterval));
+            throw live.invalid(
+                    "report-interval-flow",
+                    "must not be less than report-interval, " + Durations.format(reportInterval));
         }
         return new LiveSettings(
                 window,
                 live.bytesBetween(window, GIB, "frozen-window", Math.max(window, 64 * MIB)),
                 minimumWindow(live),
                 live.bytesBetween(0, GIB, "replay"),
-                live.bytesBetween(leastMemoryBytes(live), Long.MAX_VALUE / 2, "memory"),
+                live.bytesBetween(minimumMemoryBytes(live), Long.MAX_VALUE / 2, "memory"),
                 streamLimit(live),
                 live.intBetween(1, 100_000, "topic-limit"),
                 live.intBetween(1, 100_000, "subscription-limit"),
@@ -133,7 +134,7 @@ public record LiveSettings(
     /**
      * Returns the minimum of {@code banyan.live.memory}, in bytes: twice the sum of the minimum windows of all streams.
      */
-    public static long leastMemoryBytes(Section live) {
+    public static long minimumMemoryBytes(Section live) {
         return 2L * streamLimit(live) * minimumWindow(live);
     }
 

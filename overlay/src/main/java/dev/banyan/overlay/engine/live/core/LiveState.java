@@ -33,11 +33,11 @@ final class LiveState {
     }
 
     /** The total stream bytes that this node has received or published. */
-    long flowBytes;
+    long trafficBytes;
 
     final NodeId self;
     final LiveSettings settings;
-    final Memory memory;
+    final MemoryBudget memory;
     final LinkedHashMap<Integer, PeerLink> links = new LinkedHashMap<>();
 
     /** Topics by name, and patterns by {@link TopicFilter#key}. */
@@ -47,11 +47,11 @@ final class LiveState {
     /** The stream table. Maps of streams on the data path are not sorted, because comparing stream IDs is slow. */
     final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
     /** The streams with a pending timer, such as the timer that detects a slow subscriber. */
-    final LinkedHashSet<StreamState> timed = new LinkedHashSet<>();
+    final LinkedHashSet<StreamState> streamsWithTimer = new LinkedHashSet<>();
     /** The links and subscriptions for which there are bytes to send or deliver. */
-    final ArrayDeque<Outlet> offered = new ArrayDeque<>();
-    /** A lower bound of the earliest timer in {@link #timed}. */
-    long timedNanos = Long.MAX_VALUE;
+    final ArrayDeque<Outlet> readyOutlets = new ArrayDeque<>();
+    /** A lower bound of the earliest timer in {@link #streamsWithTimer}. */
+    long earliestTimerNanos = Long.MAX_VALUE;
 
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     private final ArrayDeque<StreamState> touched = new ArrayDeque<>();
@@ -65,10 +65,10 @@ final class LiveState {
     boolean root;
 
     /** Whether this node is cut off from the root, or the root expects a disconnected member to return. */
-    boolean partial;
+    boolean treeIncomplete;
 
-    /** When {@link #partial} last became true. */
-    long partialSinceNanos;
+    /** When {@link #treeIncomplete} last became true. */
+    long incompleteSinceNanos;
 
     /** Whether this node has, at any time, known the tree to contain all members. */
     boolean wasComplete;
@@ -86,7 +86,7 @@ final class LiveState {
      * Absences}. If so, this node reports to every new parent, even while it has no streams or subscriptions, because
      * other members may be waiting for its reports.
      */
-    boolean involved;
+    boolean mustReport;
 
     /** The serial number of the latest subscription. */
     long subscriptionSerial;
@@ -128,7 +128,7 @@ final class LiveState {
         this.self = self;
         this.settings = settings;
         this.retainNanos = settings.retain().toNanos();
-        this.memory = new Memory(settings);
+        this.memory = new MemoryBudget(settings);
     }
 
     void emit(LiveEffect effect) {
@@ -148,12 +148,12 @@ final class LiveState {
         return links.values().stream()
                 .filter(link -> link != except
                         && (link == parent
-                                || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
+                                || wanted.stream().anyMatch(topic -> topic.countsByChild.containsKey(link.number))))
                 .toList();
     }
 
     /** Returns the topic of that name and the patterns that match it; without a name, all topics and patterns. */
-    Collection<TopicState> covering(Optional<String> topic) {
+    Collection<TopicState> topicsCovering(Optional<String> topic) {
         return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
     }
 
@@ -169,11 +169,11 @@ final class LiveState {
         return nowNanos + pausedNanos;
     }
 
-    long age(long thenNanos) {
-        return age(thenNanos, elapsedNanos());
+    long ageNanos(long thenNanos) {
+        return ageNanos(thenNanos, elapsedNanos());
     }
 
-    static long age(long thenNanos, long nowNanos) {
+    static long ageNanos(long thenNanos, long nowNanos) {
         long most = RecoveryMessage.AGE_NANOS_MAX;
         return thenNanos == NEVER ? most : Math.max(0, Math.min(most, nowNanos - thenNanos));
     }
@@ -223,9 +223,9 @@ final class LiveState {
     }
 
     /** Counts and reports an item that was refused because the limit named by {@code setting} was reached. */
-    void refuse(String what, String setting) {
+    void reportLimitReached(String what, String setting) {
         counters.refused++;
-        emit(new LiveEffect.Refused(what, setting));
+        emit(new LiveEffect.LimitReached(what, setting));
     }
 
     /**
@@ -236,9 +236,9 @@ final class LiveState {
      * @return the stream's topic; null if there is no room
      */
     @Nullable
-    TopicState admit(StreamId id, boolean fromBelow) {
+    TopicState admitStream(StreamId id, boolean fromBelow) {
         if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
-            refuse("stream " + id, "stream-limit");
+            reportLimitReached("stream " + id, "stream-limit");
             return null;
         }
         return topic(id.topic());
@@ -276,12 +276,12 @@ final class LiveState {
     TopicState topic(String name) {
         TopicState known = topics.get(name);
         if (known == null && topics.size() >= settings.topicLimit()) {
-            refuse("topic " + TopicFilter.display(name), "topic-limit");
+            reportLimitReached("topic " + TopicFilter.display(name), "topic-limit");
             return null;
         }
         if (known == null) {
             known = new TopicState(name);
-            known.synced = root;
+            known.knowsAllStreams = root;
             topics.put(name, known);
             if (known.isPattern()) {
                 patterns.added(known);
@@ -295,9 +295,9 @@ final class LiveState {
      * them.
      */
     boolean isPartitioned() {
-        return partial
+        return treeIncomplete
                 && (!wasComplete
-                        || nowNanos - partialSinceNanos
+                        || nowNanos - incompleteSinceNanos
                                 >= settings.orphanGrace().toNanos());
     }
 }

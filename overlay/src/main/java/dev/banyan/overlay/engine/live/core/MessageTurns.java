@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
  * reassembly buffer. A cursor may deliver part of a message only while it holds one of a limited number of turns. Only
- * {@link #next} and {@link #admitLowest} can give out turns beyond the limit. Cursors need no turn while the subscription
+ * {@link #admitNext} and {@link #admitLowest} can give out turns beyond the limit. Cursors need no turn while the subscription
  * reads no more streams than there are turns, and no turn is still held.
  */
 final class MessageTurns {
     /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
-    private static final long UNFINISHED_BYTES = 64L << 20;
+    private static final long REASSEMBLY_BUFFER_BYTES = 64L << 20;
 
     private static final int MESSAGES_PER_WINDOW = 4;
 
@@ -30,19 +30,19 @@ final class MessageTurns {
         // * limit + 1 of them. Up to 'limit' messages hold a turn, and up to 'limit' more were begun before the
         // subscription had enough streams to need turns. One more message, which has been received completely, may be
         // delivered while no turn is free.
-        long fit = UNFINISHED_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
+        long fit = REASSEMBLY_BUFFER_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
         this.limit = (int) Math.max(1, (fit - 1) / 2);
     }
 
     /**
      * Returns how many of its next {@code bytes} bytes the cursor may deliver now. If the result is 0, the cursor waits
-     * until {@link #next} or {@link #admitLowest} gives it a turn.
+     * until {@link #admitNext} or {@link #admitLowest} gives it a turn.
      */
-    int take(Cursor cursor, int bytes, int streamCount) {
+    int allowedBytes(Cursor cursor, int bytes, int streamCount) {
         if (streamCount <= limit && turnEnds.isEmpty()) {
             return bytes;
         }
-        if (cursor.offset + bytes == cursor.stream.last.offset()) {
+        if (cursor.offset + bytes == cursor.stream.lastBoundary.offset()) {
             remove(cursor);
             return bytes;
         }
@@ -68,12 +68,12 @@ final class MessageTurns {
      * next message has been received completely.
      */
     @Nullable
-    Cursor next(boolean idle) {
+    Cursor admitNext(boolean idle) {
         if (waiting.isEmpty() || (turnEnds.size() >= limit && !idle)) {
             return null;
         }
         for (Cursor cursor : waiting) {
-            if (turnEnds.size() < limit || cursor.stream.last.offset() > cursor.offset) {
+            if (turnEnds.size() < limit || cursor.stream.lastBoundary.offset() > cursor.offset) {
                 admit(cursor);
                 return cursor;
             }

@@ -12,7 +12,7 @@ final class Neighbours {
     private final Upstreams upstreams;
     private final LiveRoster roster;
     private final LiveReports reports;
-    private final LiveRootDuty rootDuty;
+    private final RootTasks rootDuty;
 
     Neighbours(
             LiveState state,
@@ -20,7 +20,7 @@ final class Neighbours {
             Upstreams upstreams,
             LiveRoster roster,
             LiveReports reports,
-            LiveRootDuty rootDuty) {
+            RootTasks rootDuty) {
         this.state = state;
         this.interests = interests;
         this.upstreams = upstreams;
@@ -44,11 +44,11 @@ final class Neighbours {
     void closed(int number, boolean processGone) {
         PeerLink link = state.links.get(number);
         if (link != null) {
-            forget(link, processGone);
+            removeLink(link, processGone);
         }
     }
 
-    void suspect(int number, boolean suspected) {
+    void setSuspected(int number, boolean suspected) {
         PeerLink link = state.links.get(number);
         if (link != null) {
             link.suspected = suspected;
@@ -59,31 +59,31 @@ final class Neighbours {
     void fail(PeerLink link, String detail) {
         state.counters.protocolErrors++;
         state.emit(new LiveEffect.FailLink(link.number, detail));
-        forget(link, false);
+        removeLink(link, false);
     }
 
-    private void forget(PeerLink link, boolean processGone) {
+    private void removeLink(PeerLink link, boolean processGone) {
         state.links.remove(link.number);
         interests.linkClosed(link);
         reports.refusals.invalidate();
-        TreeSet<StreamId> tooSlowFor = new TreeSet<>();
+        TreeSet<StreamId> excludedFrom = new TreeSet<>();
         for (Channel channel : link.channels.values()) {
             StreamState stream = channel.stream;
             if (channel.excluded) {
-                tooSlowFor.add(stream.id);
+                excludedFrom.add(stream.id);
             }
             stream.removeChannel(channel);
-            channel.out.close();
+            channel.sendCursor.close();
             if (stream.upstream == channel) {
                 stream.upstream = null;
-                state.memory.giveBack(stream);
+                state.memory.releaseReservation(stream);
             }
             upstreams.cancelGrantAhead(channel);
             state.touch(stream);
         }
         if (link.isChild()) {
             roster.staleCounts.linkClosed(link);
-            roster.childGone(link.peer, processGone || link.leaving, tooSlowFor);
+            roster.childLinkClosed(link.peer, processGone || link.leaving, excludedFrom);
         }
         if (state.parent == link) {
             state.parent = latestParent();

@@ -10,64 +10,64 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Outlet {
     private final ArrayDeque<Cursor> queue = new ArrayDeque<>();
-    /** Whether this outlet is queued in {@link LiveState#offered} for {@link #pump}. */
-    private boolean offered;
+    /** Whether this outlet is queued in {@link LiveState#readyOutlets} for {@link #transferQueued}. */
+    private boolean scheduled;
 
     /** Returns the number of bytes that this outlet can accept now. */
     abstract long roomBytes();
 
     /** Sends or delivers bytes from the cursor's offset. The caller advances the cursor afterwards. */
-    abstract void take(LiveState state, Cursor cursor, int bytes);
+    abstract void transfer(LiveState state, Cursor cursor, int bytes);
 
     /** Whether this outlet, while it has any room, may be given a whole quantum that exceeds {@link #roomBytes}. */
-    abstract boolean mayOverrun();
+    abstract boolean mayExceedRoom();
 
     /** Queues the cursor if it has bytes available. */
     final void offer(LiveState state, Cursor cursor) {
-        if (!cursor.queued && cursor.available() > 0) {
+        if (!cursor.queued && cursor.availableBytes() > 0) {
             cursor.queued = true;
             queue.add(cursor);
-            if (!offered) {
-                offered = true;
-                state.offered.add(this);
+            if (!scheduled) {
+                scheduled = true;
+                state.readyOutlets.add(this);
             }
         }
     }
 
     /** Sends or delivers as many bytes as there is room for. Must be called again when there is more room. */
-    final void pump(LiveState state) {
-        offered = false;
+    final void transferQueued(LiveState state) {
+        scheduled = false;
         LiveSettings settings = state.settings;
         while (roomBytes() > 0 && hasNext()) {
             Cursor next = queue.remove();
             next.queued = false;
             long turn = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
-            long room = mayOverrun() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
-            int bytes = (int) Math.min(next.available(), Math.min(turn, room));
-            bytes = bytes > 0 ? allow(next, bytes) : 0;
+            long room = mayExceedRoom() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
+            int bytes = (int) Math.min(next.availableBytes(), Math.min(turn, room));
+            bytes = bytes > 0 ? allowedBytes(next, bytes) : 0;
             if (bytes > 0) {
-                take(state, next, bytes);
+                transfer(state, next, bytes);
                 next.offset += bytes;
                 state.touch(next.stream);
-                putBack(next);
+                requeue(next);
             }
         }
     }
 
     private boolean hasNext() {
         for (Cursor cursor = admitNext(queue.isEmpty()); cursor != null; cursor = admitNext(queue.isEmpty())) {
-            putBack(cursor);
+            requeue(cursor);
         }
         return !queue.isEmpty();
     }
 
     /** Returns how many of these bytes the cursor may take now. If 0, the cursor waits for {@link #admitNext}. */
-    int allow(Cursor cursor, int bytes) {
+    int allowedBytes(Cursor cursor, int bytes) {
         return bytes;
     }
 
     /**
-     * Returns a cursor that {@link #allow} has blocked and that may now continue, or null.
+     * Returns a cursor that {@link #allowedBytes} has blocked and that may now continue, or null.
      *
      * @param idle whether no other cursor of this outlet is queued
      */
@@ -84,8 +84,8 @@ abstract class Outlet {
         }
     }
 
-    private void putBack(Cursor cursor) {
-        if (!cursor.queued && cursor.available() > 0) {
+    private void requeue(Cursor cursor) {
+        if (!cursor.queued && cursor.availableBytes() > 0) {
             cursor.queued = true;
             queue.add(cursor);
         }

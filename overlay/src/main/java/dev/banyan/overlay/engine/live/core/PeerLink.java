@@ -18,18 +18,18 @@ final class PeerLink extends Outlet {
     /** The topics that this node has asked this child to send up, for itself or for another neighbour. */
     final TreeSet<String> requestedTopics = new TreeSet<>();
     /** The topics and patterns for which a request on this link has been confirmed. */
-    final TreeSet<String> synced = new TreeSet<>();
+    final TreeSet<String> confirmedTopics = new TreeSet<>();
     /**
-     * The channels that need a position update at once. Those in {@link #stale} wait for {@link #positionsDueNanos}.
+     * The channels that need a position update at once. Those in {@link #batchedPositions} wait for {@link #positionsDueNanos}.
      */
-    final LinkedHashSet<Channel> urgent = new LinkedHashSet<>();
+    final LinkedHashSet<Channel> urgentPositions = new LinkedHashSet<>();
 
-    final LinkedHashSet<Channel> stale = new LinkedHashSet<>();
+    final LinkedHashSet<Channel> batchedPositions = new LinkedHashSet<>();
     /** The channels whose low watermark must be sent to the child. */
-    final LinkedHashSet<Channel> floorNews = new LinkedHashSet<>();
+    final LinkedHashSet<Channel> pendingFloors = new LinkedHashSet<>();
 
     /** The channels on which {@code Awaited} must be sent. */
-    final LinkedHashSet<Channel> awaitedNews = new LinkedHashSet<>();
+    final LinkedHashSet<Channel> pendingAwaited = new LinkedHashSet<>();
 
     private final LinkedHashMap<Integer, Channel> byPeerAlias = new LinkedHashMap<>();
     private final LinkedHashMap<Integer, Channel> byOwnAlias = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ final class PeerLink extends Outlet {
     boolean leaving;
 
     /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports these messages. */
-    boolean recovers;
+    boolean supportsRecovery;
 
     /** The peer's last {@code Acknowledged} for an unknown stream, kept for the {@code Retained} that follows it. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
@@ -51,10 +51,10 @@ final class PeerLink extends Outlet {
     /**
      * Whether the child has sent a report on this link. Only such children are sent {@link RecoveryMessage.Coverage}.
      */
-    boolean covered;
+    boolean hasReported;
 
     /** Whether the child has confirmed that it knows that this node, the root, is leaving. */
-    boolean knowsRootEnded;
+    boolean confirmedRootLeaving;
 
     /** The peer's last {@code History} for an unknown stream, kept for the announcement that follows it. */
     RecoveryMessage.@Nullable History history;
@@ -112,16 +112,16 @@ final class PeerLink extends Outlet {
         return alias == lastPeerAlias + 1;
     }
 
-    boolean isPeerAlias(int alias) {
+    boolean wasAssignedByPeer(int alias) {
         return alias > 0 && alias <= lastPeerAlias;
     }
 
-    boolean isOwnAlias(int alias) {
+    boolean wasAssignedHere(int alias) {
         return alias > 0 && alias <= lastOwnAlias;
     }
 
     /** Skips the peer's next alias, whose stream this node has refused. */
-    void ignoreNextAlias() {
+    void skipNextPeerAlias() {
         lastPeerAlias++;
     }
 
@@ -143,14 +143,14 @@ final class PeerLink extends Outlet {
         return byOwnAlias.get(alias);
     }
 
-    void forget(Channel gone) {
+    void dropChannel(Channel gone) {
         channels.remove(gone.stream.id, gone);
         gone.stream.removeChannel(gone);
-        urgent.remove(gone);
-        stale.remove(gone);
-        floorNews.remove(gone);
-        awaitedNews.remove(gone);
-        gone.out.close();
+        urgentPositions.remove(gone);
+        batchedPositions.remove(gone);
+        pendingFloors.remove(gone);
+        pendingAwaited.remove(gone);
+        gone.sendCursor.close();
         byPeerAlias.remove(gone.peerAlias);
         byOwnAlias.remove(gone.ownAlias);
     }
@@ -161,15 +161,15 @@ final class PeerLink extends Outlet {
     }
 
     @Override
-    boolean mayOverrun() {
+    boolean mayExceedRoom() {
         return true;
     }
 
     @Override
-    void take(LiveState state, Cursor cursor, int bytes) {
+    void transfer(LiveState state, Cursor cursor, int bytes) {
         Channel channel = Objects.requireNonNull(cursor.channel);
         unsentBytes += bytes;
         state.emit(new LiveEffect.SendData(number, channel.ownAlias, cursor.stream.id, cursor.offset, bytes));
-        channel.advertisedHave = Math.max(channel.advertisedHave, cursor.offset + bytes);
+        channel.advertisedLogEnd = Math.max(channel.advertisedLogEnd, cursor.offset + bytes);
     }
 }

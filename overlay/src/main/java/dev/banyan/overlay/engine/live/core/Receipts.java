@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Completes the acknowledgements (receipts) that local publishers have requested, once the low watermark passes their messages. */
 final class Receipts {
-    private static final class Waiting {
+    private static final class PendingReceipt {
         final long number;
         final long end;
         final LinkedHashSet<Departed> departed = new LinkedHashSet<>(0);
@@ -31,7 +31,7 @@ final class Receipts {
          */
         boolean mayLackSubscriber;
 
-        Waiting(long number, long end, boolean rootKnown) {
+        PendingReceipt(long number, long end, boolean rootKnown) {
             this.number = number;
             this.end = end;
             this.sameRoot = rootKnown;
@@ -68,24 +68,24 @@ final class Receipts {
      */
     private final TreeMap<StreamId, Demotions> lastDemotions = new TreeMap<>();
 
-    private final TreeMap<StreamId, Deque<Waiting>> waiting = new TreeMap<>();
+    private final TreeMap<StreamId, Deque<PendingReceipt>> waiting = new TreeMap<>();
     private final TreeMap<StreamId, Integer> reportedCounts = new TreeMap<>();
 
     Receipts(LiveState state) {
         this.state = state;
     }
 
-    void asked(StreamId id, long number, long end) {
+    void requested(StreamId id, long number, long end) {
         StreamState stream = state.streams.get(id);
         if (stream == null || !stream.local) {
             state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
             return;
         }
-        Deque<Waiting> queue = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
+        Deque<PendingReceipt> queue = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
         if (queue.size() >= state.settings.receiptLimit()) {
-            state.refuse("acknowledgement of message " + number + " of " + id, "receipt-limit");
+            state.reportLimitReached("acknowledgement of message " + number + " of " + id, "receipt-limit");
         } else {
-            Waiting receipt = new Waiting(number, end, state.term != null);
+            PendingReceipt receipt = new PendingReceipt(number, end, state.term != null);
             if (stream.rootFloor == 0 && state.treeRoot != null) {
                 receipt.firstTerm = new FirstTerm(
                         state.treeRoot,
@@ -118,7 +118,7 @@ final class Receipts {
     }
 
     private void mayLackSubscriber(StreamId id) {
-        Deque<Waiting> queue = waiting.get(id);
+        Deque<PendingReceipt> queue = waiting.get(id);
         if (queue != null) {
             queue.forEach(receipt -> receipt.mayLackSubscriber = true);
         }
@@ -126,18 +126,18 @@ final class Receipts {
 
     private void demoted(Departed member, StreamState stream) {
         Demotions demotions = lastDemotions.get(stream.id);
-        if (demotions == null || demotions.end() != stream.have) {
-            demotions = new Demotions(stream.have, new LinkedHashSet<>());
+        if (demotions == null || demotions.end() != stream.logEnd) {
+            demotions = new Demotions(stream.logEnd, new LinkedHashSet<>());
             lastDemotions.put(stream.id, demotions);
         }
         add(member, demotions.members());
-        Deque<Waiting> queue = waiting.get(stream.id);
+        Deque<PendingReceipt> queue = waiting.get(stream.id);
         if (queue != null) {
             addToAll(member, queue);
         }
     }
 
-    private void addToAll(Departed member, Deque<Waiting> queue) {
+    private void addToAll(Departed member, Deque<PendingReceipt> queue) {
         queue.forEach(receipt -> add(member, receipt.departed));
     }
 
@@ -152,8 +152,8 @@ final class Receipts {
      * exempt if the new term meets the conditions of its {@link FirstTerm} and the tree still has the same root.
      */
     void termChanged(RootTerm term) {
-        for (Deque<Waiting> queue : waiting.values()) {
-            for (Waiting receipt : queue) {
+        for (Deque<PendingReceipt> queue : waiting.values()) {
+            for (PendingReceipt receipt : queue) {
                 FirstTerm first = receipt.firstTerm;
                 receipt.firstTerm = null;
                 receipt.sameRoot = first != null
@@ -168,32 +168,32 @@ final class Receipts {
         if (!stream.local) {
             return;
         }
-        if (stream.members < reportedCounts.getOrDefault(stream.id, 0)) {
+        if (stream.subscriberCount < reportedCounts.getOrDefault(stream.id, 0)) {
             mayLackSubscriber(stream.id);
         }
-        Deque<Waiting> queue = waiting.get(stream.id);
+        Deque<PendingReceipt> queue = waiting.get(stream.id);
         while (queue != null && !queue.isEmpty() && queue.peek().end <= stream.rootFloor) {
-            Waiting done = queue.remove();
+            PendingReceipt done = queue.remove();
             state.emit(new LiveEffect.ReceiptReady(
                     stream.id,
                     done.number,
-                    stream.members,
+                    stream.subscriberCount,
                     done.departedSubscribers(),
                     done.sameRoot,
                     state.isPartitioned()));
         }
-        if (reportedCounts.getOrDefault(stream.id, 0) != stream.members) {
-            reportedCounts.put(stream.id, stream.members);
-            state.emit(new LiveEffect.AudienceChanged(stream.id, stream.members));
+        if (reportedCounts.getOrDefault(stream.id, 0) != stream.subscriberCount) {
+            reportedCounts.put(stream.id, stream.subscriberCount);
+            state.emit(new LiveEffect.SubscriberCountChanged(stream.id, stream.subscriberCount));
         }
     }
 
     /** Completes the receipts below the final low watermark of a stream being archived. Any other receipt fails. */
     void forget(StreamState stream) {
-        Deque<Waiting> queue = waiting.remove(stream.id);
+        Deque<PendingReceipt> queue = waiting.remove(stream.id);
         RecoveryMessage.Acknowledged last = stream.acknowledged;
         while (queue != null && last != null && !queue.isEmpty() && queue.peek().end <= last.offset()) {
-            Waiting done = queue.remove();
+            PendingReceipt done = queue.remove();
             // Pass sameRoot = false. The watermark may come from another root, whose list of evicted members this node
             // has not received.
             state.emit(new LiveEffect.ReceiptReady(

@@ -29,7 +29,7 @@ final class Refusals {
     private final LiveRoster roster;
     private Set<Refusal> current = new LinkedHashSet<>();
     private boolean stale;
-    private boolean news;
+    private boolean hasChanged;
 
     Refusals(LiveState state, LiveRoster roster) {
         this.state = state;
@@ -52,7 +52,7 @@ final class Refusals {
         invalidate();
     }
 
-    List<NodeId> members(String topic) {
+    List<NodeId> refusedMembers(String topic) {
         refresh();
         if (current.isEmpty()) {
             return List.of();
@@ -64,18 +64,18 @@ final class Refusals {
                 .toList();
     }
 
-    boolean hasNews() {
+    boolean hasUnreportedChanges() {
         refresh();
-        return news;
+        return hasChanged;
     }
 
     /**
      * Sends to the parent, in this order, the new refusals, the report, and the withdrawn refusals. This order ensures that
      * the root always either knows of a member's refusal or counts the member as a subscriber.
      */
-    void sendWith(LiveFrame.Report report, PeerLink parent) {
+    void sendWithReport(LiveFrame.Report report, PeerLink parent) {
         refresh();
-        news = false;
+        hasChanged = false;
         for (Refusal refusal : current) {
             if (parent.refusals.add(refusal)) {
                 state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), true));
@@ -99,7 +99,7 @@ final class Refusals {
         if (next.size() > REFUSALS_MAX) {
             next = collect(true, REFUSALS_MAX);
         }
-        news |= !next.equals(current);
+        hasChanged |= !next.equals(current);
         current = next;
     }
 
@@ -107,7 +107,9 @@ final class Refusals {
         Set<Refusal> found = new LinkedHashSet<>();
         for (PeerLink link : state.links.values()) {
             if (link.isChild() && !(link.refusals.isEmpty() && link.refusedTopics.isEmpty())) {
-                below(link, anyTopic).takeWhile(refusal -> found.size() < max).forEach(found::add);
+                refusalsBelow(link, anyTopic)
+                        .takeWhile(refusal -> found.size() < max)
+                        .forEach(found::add);
             }
         }
         return found;
@@ -117,8 +119,8 @@ final class Refusals {
      * Returns the refusals in a child's subtree. A child reports how many members subscribe, not which, so a topic that
      * this node refuses applies to all members of that subtree.
      */
-    private Stream<Refusal> below(PeerLink child, boolean anyTopic) {
-        List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.coveredBy(child.peer);
+    private Stream<Refusal> refusalsBelow(PeerLink child, boolean anyTopic) {
+        List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.subtreeOf(child.peer);
         Collection<String> topics = anyTopic ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
         return Stream.concat(
                 child.refusals.stream()

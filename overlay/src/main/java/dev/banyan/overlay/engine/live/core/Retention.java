@@ -5,11 +5,11 @@ package dev.banyan.overlay.engine.live.core;
  *
  * <p>Bytes are needed until all readers and subscribing members that are not demoted have them. Up to
  * {@code banyan.live.replay} older bytes are kept for late subscribers while memory allows. The window grows with its
- * usage ({@link StreamState#use}), up to the stream's share of the {@link Memory}.
+ * usage ({@link StreamState#windowUsage}), up to the stream's share of the {@link MemoryBudget}.
  */
 final class Retention {
     private static final int STEPS_PER_WINDOW = 16;
-    private static final int MARKS_PER_WINDOW = 128;
+    private static final int BOUNDARIES_PER_WINDOW = 128;
 
     /**
      * The maximum number of unneeded bytes that accumulate before a release. Small steps are cheap, because a release sends
@@ -20,34 +20,35 @@ final class Retention {
     /** A stream's initial window, as a multiple of the minimum window. */
     private static final int INITIAL_WINDOW_FACTOR = 4;
     /** The window grows to this multiple of its usage, so that the source gets more credit before it runs out. */
-    private static final int WINDOW_TO_USE = 4;
+    private static final int WINDOW_USAGE_FACTOR = 4;
     /**
      * The interval over which the recently added bytes are counted as usage. The resulting window is large enough not
-     * to limit throughput if the round-trip time is at most {@link #WINDOW_TO_USE} times this interval.
+     * to limit throughput if the round-trip time is at most {@link #WINDOW_USAGE_FACTOR} times this interval.
      */
     private static final long USAGE_INTERVAL_NANOS = 100_000_000;
 
     private final LiveState state;
-    private final SlowWatch slowWatch;
+    private final SlowReaderDetector slowWatch;
 
-    Retention(LiveState state, SlowWatch slowWatch) {
+    Retention(LiveState state, SlowReaderDetector slowWatch) {
         this.state = state;
         this.slowWatch = slowWatch;
     }
 
     /** Returns the minimum distance between the message boundaries that a log remembers, which bounds their number. */
-    long markStepBytes() {
-        return Math.max(1, Math.min(state.settings.windowBytes(), state.memory.shareBytes()) / MARKS_PER_WINDOW);
+    long boundarySpacingBytes() {
+        return Math.max(
+                1, Math.min(state.settings.windowBytes(), state.memory.bytesPerStreamMax()) / BOUNDARIES_PER_WINDOW);
     }
 
     /** Releases the bytes that are no longer needed, then extends the credit. */
     void update(StreamState stream) {
-        if (!stream.held) {
+        if (!stream.hasLog) {
             return;
         }
         endDemotions(stream);
         release(stream);
-        extend(stream);
+        extendCredit(stream);
         detectStall(stream);
     }
 
@@ -55,35 +56,35 @@ final class Retention {
     private void endDemotions(StreamState stream) {
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
-            if (channel.out.demoted && channel.out.offset >= stream.have) {
-                channel.out.demoted = false;
+            if (channel.sendCursor.demoted && channel.sendCursor.offset >= stream.logEnd) {
+                channel.sendCursor.demoted = false;
                 state.send(channel.link, new LiveFrame.Demoted(channel.ownAlias, false));
             }
         }
     }
 
     private void release(StreamState stream) {
-        long needed = stream.needed();
-        long top = Math.max(stream.have, stream.limit);
-        boolean tight = state.memory.reach(stream) <= top;
+        long needed = stream.neededOffset();
+        long top = Math.max(stream.logEnd, stream.creditEnd);
+        boolean memoryIsShort = state.memory.maxLogEnd(stream) <= top;
         // If memory is short, release all bytes that are not needed, even in the middle of a large message. The minimum
         // window is counted from the first byte in the log, so old bytes would use it up.
-        long required = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
-        long preferred = tight ? needed : Math.max(needed - state.settings.replayBytes(), required);
-        if (!tight && (state.partial || state.nowNanos < state.catchUpUntilNanos)) {
+        long required = memoryIsShort ? needed : Math.min(needed, top - state.memory.bytesPerStreamMax());
+        long preferred = memoryIsShort ? needed : Math.max(needed - state.settings.replayBytes(), required);
+        if (!memoryIsShort && (state.treeIncomplete || state.nowNanos < state.catchUpUntilNanos)) {
             // Keep more old bytes for members that are disconnected from the root or are catching up after their
             // return. Leave a quarter of the stream's memory share free. If the share were full, memory would count as
             // short, and all old bytes would be released at once.
-            preferred = Math.min(preferred, top - state.memory.shareBytes() * 3 / 4);
+            preferred = Math.min(preferred, top - state.memory.bytesPerStreamMax() * 3 / 4);
         }
-        long step = tight ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
-        if (Math.max(preferred, required) - stream.stored < step && needed < stream.have) {
+        long step = memoryIsShort ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
+        if (Math.max(preferred, required) - stream.logStart < step && needed < stream.logEnd) {
             return;
         }
         if (stream.release(preferred, required)) {
             state.memory.update(stream);
-            state.emit(new LiveEffect.Release(stream.id, stream.stored));
-            leaveBehind(stream, GapReason.SLOW);
+            state.emit(new LiveEffect.Release(stream.id, stream.logStart));
+            handleOverrunReaders(stream, GapReason.SLOW);
         }
     }
 
@@ -91,25 +92,25 @@ final class Retention {
      * Handles readers whose next byte has been released. A neighbour is sent the log's new range, so that it can
      * request the stream again from there. A local subscriber skips ahead, and is notified of the gap.
      */
-    void leaveBehind(StreamState stream, GapReason reason) {
+    void handleOverrunReaders(StreamState stream, GapReason reason) {
         for (Channel channel : stream.channels) {
-            if (channel.out.open && channel.out.offset < stream.stored) {
-                channel.out.close();
-                channel.link.urgent.add(channel);
+            if (channel.sendCursor.open && channel.sendCursor.offset < stream.logStart) {
+                channel.sendCursor.close();
+                channel.link.urgentPositions.add(channel);
             }
         }
-        for (Cursor subscriber : stream.subscribers) {
-            if (subscriber.open && subscriber.offset < stream.stored) {
-                skip(subscriber, stream.low, reason);
+        for (Cursor subscriber : stream.localCursors) {
+            if (subscriber.open && subscriber.offset < stream.logStart) {
+                skip(subscriber, stream.firstBoundary, reason);
             }
         }
     }
 
     /** Moves the local subscribers that are beyond the end of an emptied log back to the log's start, with a gap. */
     void rewindSubscribers(StreamState stream) {
-        for (Cursor subscriber : stream.subscribers) {
-            if (subscriber.open && subscriber.offset > stream.have) {
-                skip(subscriber, stream.low, GapReason.RELEASED);
+        for (Cursor subscriber : stream.localCursors) {
+            if (subscriber.open && subscriber.offset > stream.logEnd) {
+                skip(subscriber, stream.firstBoundary, GapReason.RELEASED);
             }
         }
     }
@@ -117,35 +118,35 @@ final class Retention {
     private void skip(Cursor subscriber, StreamPosition to, GapReason reason) {
         subscriber.offset = to.offset();
         SubscriptionState subscription = (SubscriptionState) subscriber.outlet;
-        subscription.missed(state, new LiveEffect.GapFound(subscription.number, subscriber.stream.id, to, reason));
+        subscription.reportGap(state, new LiveEffect.GapFound(subscription.number, subscriber.stream.id, to, reason));
     }
 
-    private void extend(StreamState stream) {
+    private void extendCredit(StreamState stream) {
         boolean moreMayCome = stream.local ? !stream.isEnded() : stream.upstream != null;
-        if (moreMayCome && widen(stream)) {
+        if (moreMayCome && raiseCreditLimit(stream)) {
             sendCredit(stream);
         }
     }
 
     /**
-     * Raises the offset up to which the stream's source may send ({@link StreamState#limit}), as far as the window and
+     * Raises the offset up to which the stream's source may send ({@link StreamState#creditEnd}), as far as the window and
      * memory allow. A small increase is postponed while the source still has credit. Returns whether the offset was
      * raised.
      */
-    private boolean widen(StreamState stream) {
-        long needed = stream.needed();
-        stream.windowBytes =
-                Math.max(stream.windowBytes, windowFor(stream.use(needed, state.nowNanos, USAGE_INTERVAL_NANOS)));
-        long reach = state.memory.reach(stream);
+    private boolean raiseCreditLimit(StreamState stream) {
+        long needed = stream.neededOffset();
+        stream.windowBytes = Math.max(
+                stream.windowBytes, windowFor(stream.windowUsage(needed, state.nowNanos, USAGE_INTERVAL_NANOS)));
+        long reach = state.memory.maxLogEnd(stream);
         long preferred = needed + Math.min(stream.windowBytes, windowBytesMax(stream));
         state.memory.isShort |= reach < preferred;
-        long minimum = stream.stored + state.settings.minimumWindowBytes();
+        long minimum = stream.logStart + state.settings.minimumWindowBytes();
         long want = Math.max(minimum, Math.min(preferred, reach));
-        boolean worthIt = want - stream.limit >= stepBytes(stream) || stream.limit <= stream.have;
-        if (want <= stream.limit || !worthIt) {
+        boolean worthIt = want - stream.creditEnd >= stepBytes(stream) || stream.creditEnd <= stream.logEnd;
+        if (want <= stream.creditEnd || !worthIt) {
             return false;
         }
-        stream.limit = want;
+        stream.creditEnd = want;
         state.memory.update(stream);
         return true;
     }
@@ -153,7 +154,7 @@ final class Retention {
     /** Returns the window for the given usage. It grows only with usage, which leaves memory for other streams. */
     private long windowFor(long use) {
         long window = INITIAL_WINDOW_FACTOR * state.settings.minimumWindowBytes();
-        while (window < WINDOW_TO_USE * use && window < state.settings.frozenWindowBytes()) {
+        while (window < WINDOW_USAGE_FACTOR * use && window < state.settings.frozenWindowBytes()) {
             window *= 2;
         }
         return window;
@@ -167,17 +168,18 @@ final class Retention {
      * <p>No credit is revoked if the stream has ended, if a neighbour has demoted this node, or while the parent holds
      * credit from {@link #grantAhead}.
      */
-    void share(StreamState stream) {
-        stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.peakUse));
-        stream.peakUse = 0;
+    void reclaimMemory(StreamState stream) {
+        stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.peakWindowUsage));
+        stream.peakWindowUsage = 0;
         Channel upstream = stream.upstream;
-        long enough = Math.max(stream.have, stream.needed() + Math.min(stream.windowBytes, windowBytesMax(stream)));
+        long enough =
+                Math.max(stream.logEnd, stream.neededOffset() + Math.min(stream.windowBytes, windowBytesMax(stream)));
         if (upstream != null
-                && stream.ahead == null
+                && stream.grantAheadChannel == null
                 && !stream.isEnded()
-                && !stream.demotedHere
-                && stream.limit - enough >= stepBytes(stream)) {
-            stream.limit = enough;
+                && !stream.demotedByNeighbour
+                && stream.creditEnd - enough >= stepBytes(stream)) {
+            stream.creditEnd = enough;
             state.memory.update(stream);
             state.send(upstream.link, new LiveFrame.Revoke(upstream.peerAlias));
             grant(upstream);
@@ -187,7 +189,7 @@ final class Retention {
 
     private void sendCredit(StreamState stream) {
         if (stream.local) {
-            state.emit(new LiveEffect.PublisherMay(stream.id, stream.limit));
+            state.emit(new LiveEffect.RaisePublishLimit(stream.id, stream.creditEnd));
         } else if (stream.upstream != null) {
             grant(stream.upstream);
         }
@@ -195,31 +197,31 @@ final class Retention {
 
     void grant(Channel upstream) {
         StreamState stream = upstream.stream;
-        upstream.grantedUntil = Math.max(upstream.grantedUntil, stream.limit);
-        state.send(upstream.link, new LiveFrame.Grant(upstream.peerAlias, stream.have, stream.limit));
+        upstream.grantedUntil = Math.max(upstream.grantedUntil, stream.creditEnd);
+        state.send(upstream.link, new LiveFrame.Grant(upstream.peerAlias, stream.logEnd, stream.creditEnd));
     }
 
     /** Grants the parent credit that cannot be revoked until the parent announces or refuses the stream. */
     void grantAhead(Channel parent) {
         StreamState stream = parent.stream;
-        widen(stream);
-        parent.grantedUntil = Math.max(parent.grantedUntil, stream.limit);
-        state.send(parent.link, new LiveFrame.GrantAhead(parent.ownAlias, stream.have, stream.limit));
+        raiseCreditLimit(stream);
+        parent.grantedUntil = Math.max(parent.grantedUntil, stream.creditEnd);
+        state.send(parent.link, new LiveFrame.GrantAhead(parent.ownAlias, stream.logEnd, stream.creditEnd));
     }
 
     private void detectStall(StreamState stream) {
-        boolean stalled =
-                stream.have >= stream.limit && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
+        boolean stalled = stream.logEnd >= stream.creditEnd
+                && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
         if (stalled && !stream.isStalled()) {
             slowWatch.begin(stream);
-        } else if (!stalled && stream.limit - stream.have >= stepBytes(stream)) {
+        } else if (!stalled && stream.creditEnd - stream.logEnd >= stepBytes(stream)) {
             stream.endStall();
         }
     }
 
     private long windowBytesMax(StreamState stream) {
         long window = stream.frozen ? state.settings.frozenWindowBytes() : state.settings.windowBytes();
-        return Math.min(window, state.memory.shareBytes());
+        return Math.min(window, state.memory.bytesPerStreamMax());
     }
 
     private long stepBytes(StreamState stream) {

@@ -33,7 +33,7 @@ final class StaleCounts {
      * SubtreeRoster} never lists the node that owns it as a member. A child may nevertheless claim this node, for
      * example after parent and child have swapped places, and that claim must be recorded.
      */
-    private static final NodeId ANCHOR = new NodeId("anchor", 0, "anchor:0");
+    private static final NodeId SELF_PLACEHOLDER = new NodeId("anchor", 0, "anchor:0");
 
     private record Claim(int link, NodeId child, NodeId member) {}
 
@@ -44,7 +44,7 @@ final class StaleCounts {
     private final LinkedHashSet<String> changedNames = new LinkedHashSet<>();
 
     /** Stale claims with their deadlines, earliest first. */
-    private final LinkedHashMap<Claim, Long> holding = new LinkedHashMap<>();
+    private final LinkedHashMap<Claim, Long> staleDeadlines = new LinkedHashMap<>();
 
     private final LinkedHashSet<Claim> overdue = new LinkedHashSet<>();
     private boolean changed;
@@ -73,7 +73,7 @@ final class StaleCounts {
 
     /** Whether the stream's watermark must wait for a child to withdraw a claim. */
     boolean holdsBack(StreamState stream) {
-        for (Claim claim : holding.keySet()) {
+        for (Claim claim : staleDeadlines.keySet()) {
             if (isCounted(claim, stream)) {
                 return true;
             }
@@ -100,7 +100,7 @@ final class StaleCounts {
     private boolean isCounted(Claim claim, StreamState stream) {
         PeerLink child = state.links.get(claim.link());
         Channel channel = child == null ? null : child.channels.get(stream.id);
-        return stream.topic.children.containsKey(claim.link()) && (channel == null || !channel.excluded);
+        return stream.topic.countsByChild.containsKey(claim.link()) && (channel == null || !channel.excluded);
     }
 
     /**
@@ -116,8 +116,8 @@ final class StaleCounts {
             changedNames.clear();
         }
         while (state.nowNanos >= nextWakeNanos()) {
-            Claim claim = holding.keySet().iterator().next();
-            holding.remove(claim);
+            Claim claim = staleDeadlines.keySet().iterator().next();
+            staleDeadlines.remove(claim);
             overdue.add(claim);
             changed = true;
             state.streams.values().stream()
@@ -131,7 +131,9 @@ final class StaleCounts {
     }
 
     long nextWakeNanos() {
-        return holding.isEmpty() ? Long.MAX_VALUE : holding.values().iterator().next();
+        return staleDeadlines.isEmpty()
+                ? Long.MAX_VALUE
+                : staleDeadlines.values().iterator().next();
     }
 
     private void evaluate(String name) {
@@ -146,19 +148,19 @@ final class StaleCounts {
         }
         for (Claim claim : claims) {
             if (claim.equals(current)) {
-                release(claim);
+                clearStaleness(claim);
             } else if (!overdue.contains(claim)) {
-                changed |= holding.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
+                changed |= staleDeadlines.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
             }
         }
     }
 
-    private void release(Claim claim) {
-        changed |= holding.remove(claim) != null || overdue.remove(claim);
+    private void clearStaleness(Claim claim) {
+        changed |= staleDeadlines.remove(claim) != null || overdue.remove(claim);
     }
 
     private void withdraw(Claim claim) {
-        release(claim);
+        clearStaleness(claim);
         changedNames.add(claim.member().name());
         byName.computeIfPresent(claim.member().name(), (name, claims) -> {
             claims.remove(claim);
@@ -174,19 +176,21 @@ final class StaleCounts {
         private final PeerLink child;
 
         Claims(PeerLink child) {
-            super(ANCHOR, state.settings.rosterLimit(), Duration.ZERO);
+            super(SELF_PLACEHOLDER, state.settings.rosterLimit(), Duration.ZERO);
             this.child = child;
         }
 
         void update(List<LiveMembershipRecord> memberRecords) {
-            apply(child.peer, memberRecords.stream().map(this::anchored).toList());
+            apply(
+                    child.peer,
+                    memberRecords.stream().map(this::withPlaceholderParent).toList());
             evictOverdue();
-            dropNews();
+            dropRecordsToReport();
         }
 
-        private LiveMembershipRecord anchored(LiveMembershipRecord next) {
+        private LiveMembershipRecord withPlaceholderParent(LiveMembershipRecord next) {
             return next.node().equals(child.peer) && next.parent().isPresent()
-                    ? new LiveMembershipRecord(child.peer, next.number(), Optional.of(ANCHOR), false)
+                    ? new LiveMembershipRecord(child.peer, next.number(), Optional.of(SELF_PLACEHOLDER), false)
                     : next;
         }
 
@@ -214,7 +218,7 @@ final class StaleCounts {
         }
 
         @Override
-        protected void forgotten(LiveMembershipRecord last, Loss loss) {
+        protected void memberRemoved(LiveMembershipRecord last, RemovalCause loss) {
             withdraw(claim(last));
         }
 

@@ -14,7 +14,7 @@ public record StreamId(String topic, NodeId publisher, int number) implements Co
     public static final int TOPIC_CHARS_MAX = 200;
 
     public StreamId {
-        checkedTopic(topic);
+        requireValidTopic(topic);
         if (number < 1) {
             throw new IllegalArgumentException("the publisher number must be positive, was " + number);
         }
@@ -25,7 +25,7 @@ public record StreamId(String topic, NodeId publisher, int number) implements Co
      *
      * @throws IllegalArgumentException if the name is invalid; the message says why
      */
-    public static String checkedTopic(String topic) {
+    public static String requireValidTopic(String topic) {
         if (topic.isBlank() || topic.length() > TOPIC_CHARS_MAX) {
             throw new IllegalArgumentException("a topic name must have 1 to " + TOPIC_CHARS_MAX
                     + " characters and must not be blank; had " + topic.length() + " characters");

@@ -25,30 +25,30 @@ final class StreamState {
      * restart. If the publication times are also unknown ({@link Timeline#dated}), a subscription that starts at a given
      * message number assumes that all known messages were published before the subscription began.
      */
-    boolean inherited;
+    boolean mayPredateProcess;
 
     final List<Channel> channels = new ArrayList<>(4);
-    final List<Cursor> subscribers = new ArrayList<>(2);
+    final List<Cursor> localCursors = new ArrayList<>(2);
     /** Whether this node has a log of the stream. Without a log, it only forwards the stream's control frames. */
-    boolean held;
+    boolean hasLog;
     /**
-     * The first message boundary in the log; beyond {@link #have} if the log holds only the middle of a large message.
+     * The first message boundary in the log; beyond {@link #logEnd} if the log holds only the middle of a large message.
      */
-    StreamPosition low = StreamPosition.START;
+    StreamPosition firstBoundary = StreamPosition.START;
 
-    long stored;
+    long logStart;
 
-    long have;
-    StreamPosition last = StreamPosition.START;
+    long logEnd;
+    StreamPosition lastBoundary = StreamPosition.START;
     /** The last message known from sources other than the current channels, such as former neighbours. */
     private StreamPosition lastElsewhere = StreamPosition.START;
 
-    long nextEnd = StreamPosition.UNKNOWN;
+    long nextMessageEnd = StreamPosition.UNKNOWN;
     /** Whether bytes were received whose message boundaries {@link LiveCore#appended} has not reported yet. */
     boolean appending;
 
     /** The offset up to which bytes may be received, or written by the local publisher. */
-    long limit;
+    long creditEnd;
 
     /** The highest low watermark that this node knows of. */
     long floor;
@@ -60,15 +60,15 @@ final class StreamState {
     long rootFloor;
 
     /** The highest offset whose acknowledgement a publisher awaits. */
-    long awaited;
+    long awaitedOffset;
 
     /** The demoted members of this subtree, oldest first. Only the root removes those that are no longer demoted. */
-    final LinkedHashSet<NodeId> omitted = new LinkedHashSet<>(0);
+    final LinkedHashSet<NodeId> demotedMembers = new LinkedHashSet<>(0);
 
     /** Whether the root holds the low watermark back while it waits for members to attach. */
     boolean frozen;
 
-    int members;
+    int subscriberCount;
 
     /** The highest final low watermark known, either recorded by this node when it archived the stream or reported by a neighbour. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
@@ -77,33 +77,33 @@ final class StreamState {
     Channel upstream;
     /**
      * The parent that was sent {@link LiveFrame.GrantAhead}; null once it has announced or refused the stream, or its
-     * link has closed. The credit cannot be revoked until then, so the log and {@link #limit} must be kept.
+     * link has closed. The credit cannot be revoked until then, so the log and {@link #creditEnd} must be kept.
      */
     @Nullable
-    Channel ahead;
+    Channel grantAheadChannel;
 
     /** Whether a neighbour has found this node too slow, and no longer waits for it. */
-    boolean demotedHere;
+    boolean demotedByNeighbour;
 
     /** Whether the log was discarded in order to receive the stream again, because it contained forged messages. */
     boolean rewound;
 
-    long end = StreamPosition.UNKNOWN;
+    long finalOffset = StreamPosition.UNKNOWN;
     /** The stream's last message, once it has ended. */
     StreamPosition finalPosition = StreamPosition.START;
 
     EndCause endCause = EndCause.CLOSED;
     /** Whether the stream is marked for archiving; see {@link LiveFrame.Forget}. */
-    boolean forgetting;
+    boolean markedForArchiving;
 
-    /** Whether a local subscription has put off reading this stream; see {@link SubscriptionState#isFlooded}. */
-    boolean skippedHere;
+    /** Whether a local subscription has put off reading this stream; see {@link SubscriptionState#mustDeferStarts}. */
+    boolean deferredLocally;
 
     /**
      * Whether a local application rejects this stream's messages, so that acknowledgements must not count this node.
      * The flag is not in the {@link Cursor}, because the cursor closes before the last acknowledgement is sent.
      */
-    boolean refusedHere;
+    boolean rejectedLocally;
 
     /** The start of the current stall, or {@link #NOT_STALLED}. */
     long stalledSinceNanos = NOT_STALLED;
@@ -111,19 +111,19 @@ final class StreamState {
     /** The sequence number of the current stall. It ensures that a blocking reader is reported only once per stall. */
     long stallNumber = 1;
 
-    /** The time at which {@link SlowWatch} next checks the readers, if the stream is still stalled. */
-    long checkNanos;
+    /** The time at which {@link SlowReaderDetector} next checks the readers, if the stream is still stalled. */
+    long slowCheckNanos;
 
     /** Whether the stream is queued to be settled. */
     boolean touched;
 
-    /** The shared {@link Memory} that the stream uses. */
+    /** The shared {@link MemoryBudget} that the stream uses. */
     long sharedBytes;
 
-    /** The current window. It grows with {@link #use}, and can shrink when the node redistributes its memory. */
+    /** The current window. It grows with {@link #windowUsage}, and can shrink when the node redistributes its memory. */
     long windowBytes;
-    /** The highest result of {@link #use} since the node last redistributed its memory among the streams. */
-    long peakUse;
+    /** The highest result of {@link #windowUsage} since the node last redistributed its memory among the streams. */
+    long peakWindowUsage;
 
     private long intervalStartNanos;
     private long intervalStartOffset;
@@ -139,27 +139,27 @@ final class StreamState {
     /** The end of the offer. Like the two times above, it is in {@link LiveState#elapsedNanos}. */
     long offeredUntilNanos;
 
-    long archivedBytes;
+    long archiveChargeBytes;
     boolean pinned;
 
     /**
      * Subscriptions up to this {@link SubscriptionState#serial} have seen the stream closed and must not read it again.
      */
-    long closedForSerial;
+    long closedUpToSerial;
 
     /**
      * Subscriptions up to this serial may already have read the stream, because this node may have dropped an earlier
      * tombstone of it.
      */
-    long doubtfulForSerial;
+    long maybeReadUpToSerial;
 
     /** The link numbers of the children from which the archived stream can be requested. */
-    final List<Integer> sources = new ArrayList<>(0);
+    final List<Integer> sourceLinks = new ArrayList<>(0);
 
     @Nullable
-    Search search;
+    ArchiveSearch search;
 
-    private final ArrayDeque<StreamPosition> marks = new ArrayDeque<>(0);
+    private final ArrayDeque<StreamPosition> sampledBoundaries = new ArrayDeque<>(0);
 
     StreamState(StreamId id, TopicState topic, boolean local) {
         this.id = id;
@@ -169,20 +169,20 @@ final class StreamState {
     }
 
     /** Returns the current search, creating it if necessary. */
-    Search search() {
+    ArchiveSearch search() {
         if (search == null) {
-            search = new Search();
+            search = new ArchiveSearch();
         }
         return search;
     }
 
     void endAt(StreamPosition position, EndCause cause) {
-        end = position.offset();
+        finalOffset = position.offset();
         finalPosition = position;
         endCause = cause;
     }
 
-    void acknowledge(RecoveryMessage.Acknowledged watermark) {
+    void recordFinalWatermark(RecoveryMessage.Acknowledged watermark) {
         if (acknowledged == null || acknowledged.offset() < watermark.offset()) {
             acknowledged = watermark;
         }
@@ -191,14 +191,14 @@ final class StreamState {
     /** Resets a stream that returns from the archive. The log, if any, continues. */
     void reopen(TopicState current) {
         topic = current;
-        end = StreamPosition.UNKNOWN;
-        forgetting = false;
-        demotedHere = false;
+        finalOffset = StreamPosition.UNKNOWN;
+        markedForArchiving = false;
+        demotedByNeighbour = false;
         frozen = false;
         floor = 0;
         rootFloor = 0;
-        awaited = 0;
-        members = 0;
+        awaitedOffset = 0;
+        subscriberCount = 0;
         resetStallTimer();
     }
 
@@ -208,22 +208,22 @@ final class StreamState {
     }
 
     RecoveryMessage.History history(long nowNanos) {
-        timeline.reached(lastNumber(), nowNanos);
+        timeline.recordPublishedBy(lastNumber(), nowNanos);
         return timeline.history(id, nowNanos);
     }
 
     void offerToReaders(LiveState state) {
         for (Channel channel : channels) {
-            channel.link.offer(state, channel.out);
+            channel.link.offer(state, channel.sendCursor);
         }
-        for (Cursor subscriber : subscribers) {
+        for (Cursor subscriber : localCursors) {
             subscriber.outlet.offer(state, subscriber);
         }
     }
 
     /** Returns the offset of the first known message boundary beyond {@code offset}, or {@code UNKNOWN}. */
     long boundaryAfter(long offset) {
-        return last.offset() > offset ? firstBoundaryFrom(offset + 1).offset() : nextEnd;
+        return lastBoundary.offset() > offset ? firstBoundaryFrom(offset + 1).offset() : nextMessageEnd;
     }
 
     /** Whether the publisher is on this node or on a descendant, and that node still has its log of the stream. */
@@ -238,16 +238,16 @@ final class StreamState {
 
     /** Returns the last message that this node or a neighbour is known to have or to have had. */
     StreamPosition lastKnown() {
-        StreamPosition known = last.compareTo(lastElsewhere) > 0 ? last : lastElsewhere;
+        StreamPosition known = lastBoundary.compareTo(lastElsewhere) > 0 ? lastBoundary : lastElsewhere;
         for (Channel channel : channels) {
-            for (StreamPosition said : List.of(channel.peerLast, channel.most)) {
+            for (StreamPosition said : List.of(channel.peerLastBoundary, channel.highestPosition)) {
                 known = said.compareTo(known) > 0 ? said : known;
             }
         }
         return known;
     }
 
-    void heardOf(StreamPosition position) {
+    void recordKnownMessage(StreamPosition position) {
         lastElsewhere = position.compareTo(lastElsewhere) > 0 ? position : lastElsewhere;
     }
 
@@ -258,16 +258,16 @@ final class StreamState {
     }
 
     /** Whether a local subscription is demoted, has deferred the stream, or rejects its messages. */
-    boolean isMissedHere() {
-        for (int i = 0; i < subscribers.size(); i++) {
-            if (subscribers.get(i).demoted) {
+    boolean isMissedLocally() {
+        for (int i = 0; i < localCursors.size(); i++) {
+            if (localCursors.get(i).demoted) {
                 return true;
             }
         }
-        return skippedHere || (refusedHere && topic.isWantedHere());
+        return deferredLocally || (rejectedLocally && topic.isWantedHere());
     }
 
-    void publisherSaidBelow(Channel child, boolean below) {
+    void setPublisherBelow(Channel child, boolean below) {
         if (below && !isPublishedBelow()) {
             allowReannouncement();
         }
@@ -288,9 +288,9 @@ final class StreamState {
         }
     }
 
-    boolean isAnybodyAhead() {
+    boolean anyNeighbourHasMore() {
         for (int i = 0; i < channels.size(); i++) {
-            if (channels.get(i).peerHave > have) {
+            if (channels.get(i).peerLogEnd > logEnd) {
                 return true;
             }
         }
@@ -312,88 +312,90 @@ final class StreamState {
     }
 
     boolean isEnded() {
-        return end != StreamPosition.UNKNOWN;
+        return finalOffset != StreamPosition.UNKNOWN;
     }
 
     /**
      * Whether reports are urgent: an acknowledgement is awaited, the stream has ended, or at least half of the window
      * is in use. A node without a log cannot tell how full the window is, and treats all reports as urgent.
      */
-    boolean isNewsUrgent() {
-        return !held || awaited > rootFloor || isEnded() || limit - have <= have - rootFloor;
+    boolean isReportUrgent() {
+        return !hasLog || awaitedOffset > rootFloor || isEnded() || creditEnd - logEnd <= logEnd - rootFloor;
     }
 
     /** Whether the stream has ended and this node's log reaches its end. */
     boolean isComplete() {
-        return isEnded() && held && have >= end;
+        return isEnded() && hasLog && logEnd >= finalOffset;
     }
 
     /**
      * Returns the window's usage: the bytes beyond {@code needed} or those added in this interval, whichever is more.
      */
-    long use(long needed, long nowNanos, long intervalNanos) {
-        if (nowNanos - intervalStartNanos >= intervalNanos || intervalStartOffset > have) {
+    long windowUsage(long needed, long nowNanos, long intervalNanos) {
+        if (nowNanos - intervalStartNanos >= intervalNanos || intervalStartOffset > logEnd) {
             intervalStartNanos = nowNanos;
-            intervalStartOffset = have;
+            intervalStartOffset = logEnd;
         }
-        long use = Math.max(have - needed, have - intervalStartOffset);
-        peakUse = Math.max(peakUse, use);
+        long use = Math.max(logEnd - needed, logEnd - intervalStartOffset);
+        peakWindowUsage = Math.max(peakWindowUsage, use);
         return use;
     }
 
     /** Restarts the log, empty, at a message boundary. */
-    void restart(StreamPosition at) {
-        held = true;
-        low = at;
-        last = at;
-        stored = at.offset();
-        have = at.offset();
-        intervalStartOffset = have;
-        limit = Math.max(limit, have);
-        nextEnd = StreamPosition.UNKNOWN;
+    void restartLog(StreamPosition at) {
+        hasLog = true;
+        firstBoundary = at;
+        lastBoundary = at;
+        logStart = at.offset();
+        logEnd = at.offset();
+        intervalStartOffset = logEnd;
+        creditEnd = Math.max(creditEnd, logEnd);
+        nextMessageEnd = StreamPosition.UNKNOWN;
         appending = false;
-        marks.clear();
+        sampledBoundaries.clear();
     }
 
-    void appended(StreamPosition boundary, long next, long markStepBytes) {
-        if (boundary.offset() > have || boundary.offset() < last.offset()) {
-            throw new IllegalStateException(id + ": invalid message boundary at " + boundary + " after " + last
-                    + " in a log that ends at " + have);
+    void appended(StreamPosition boundary, long next, long boundarySpacingBytes) {
+        if (boundary.offset() > logEnd || boundary.offset() < lastBoundary.offset()) {
+            throw new IllegalStateException(id + ": invalid message boundary at " + boundary + " after " + lastBoundary
+                    + " in a log that ends at " + logEnd);
         }
-        last = boundary;
-        nextEnd = next;
+        lastBoundary = boundary;
+        nextMessageEnd = next;
         appending = false;
-        long newest = marks.isEmpty() ? low.offset() : marks.getLast().offset();
-        if (boundary.offset() - newest >= markStepBytes) {
-            marks.addLast(boundary);
+        long newest = sampledBoundaries.isEmpty()
+                ? firstBoundary.offset()
+                : sampledBoundaries.getLast().offset();
+        if (boundary.offset() - newest >= boundarySpacingBytes) {
+            sampledBoundaries.addLast(boundary);
         }
     }
 
     /** Returns the lowest offset that is still needed by a member or reader that is waited for. */
-    long needed() {
+    long neededOffset() {
         // Once the stream is to be archived, the low watermark no longer advances, so only the readers count.
-        long needed = forgetting ? have : Math.min(have, floor);
+        long needed = markedForArchiving ? logEnd : Math.min(logEnd, floor);
         for (int i = 0; i < channels.size(); i++) {
             Channel channel = channels.get(i);
-            if (channel != upstream && channel.out.isWaitedFor()) {
-                needed = Math.min(needed, channel.out.offset);
+            if (channel != upstream && channel.sendCursor.isWaitedFor()) {
+                needed = Math.min(needed, channel.sendCursor.offset);
             }
         }
-        for (int i = 0; i < subscribers.size(); i++) {
-            if (subscribers.get(i).isWaitedFor()) {
-                needed = Math.min(needed, subscribers.get(i).offset);
+        for (int i = 0; i < localCursors.size(); i++) {
+            if (localCursors.get(i).isWaitedFor()) {
+                needed = Math.min(needed, localCursors.get(i).offset);
             }
         }
-        return Math.max(needed, stored);
+        return Math.max(needed, logStart);
     }
 
-    /** Returns the latest known message boundary at or below the offset, or {@link #low} if there is none. */
+    /** Returns the latest known message boundary at or below the offset, or {@link #firstBoundary} if there is none. */
     StreamPosition boundaryAtOrBelow(long offset) {
-        if (last.offset() <= offset && last.offset() >= low.offset()) {
-            return last;
+        if (lastBoundary.offset() <= offset && lastBoundary.offset() >= firstBoundary.offset()) {
+            return lastBoundary;
         }
-        StreamPosition best = low;
-        for (StreamPosition mark : marks) {
+        StreamPosition best = firstBoundary;
+        for (StreamPosition mark : sampledBoundaries) {
             if (mark.offset() > offset) {
                 break;
             }
@@ -402,28 +404,28 @@ final class StreamState {
         return best;
     }
 
-    /** Returns the latest known message boundary before the given message, or {@link #low} if there is none. */
+    /** Returns the latest known message boundary before the given message, or {@link #firstBoundary} if there is none. */
     StreamPosition boundaryBefore(long number) {
-        StreamPosition best = low;
-        for (StreamPosition mark : marks) {
+        StreamPosition best = firstBoundary;
+        for (StreamPosition mark : sampledBoundaries) {
             if (mark.number() >= number) {
                 break;
             }
             best = mark.offset() > best.offset() ? mark : best;
         }
-        return last.number() < number && last.offset() > best.offset() ? last : best;
+        return lastBoundary.number() < number && lastBoundary.offset() > best.offset() ? lastBoundary : best;
     }
 
     private StreamPosition firstBoundaryFrom(long offset) {
-        for (StreamPosition mark : marks) {
+        for (StreamPosition mark : sampledBoundaries) {
             if (mark.offset() >= offset) {
                 return mark;
             }
         }
-        if (last.offset() >= offset) {
-            return last;
+        if (lastBoundary.offset() >= offset) {
+            return lastBoundary;
         }
-        return new StreamPosition(last.number() + 1, nextEnd);
+        return new StreamPosition(lastBoundary.number() + 1, nextMessageEnd);
     }
 
     /**
@@ -431,7 +433,7 @@ final class StreamState {
      * {@code required} requires it and the end of the message is known.
      *
      * @param preferred the offset below which whole messages may be released
-     * @param required the offset below which bytes must be released; at most {@link #needed}, and 0 if there is no such
+     * @param required the offset below which bytes must be released; at most {@link #neededOffset}, and 0 if there is no such
      *     requirement
      * @return whether any bytes were released
      */
@@ -439,19 +441,21 @@ final class StreamState {
         StreamPosition boundary = boundaryAtOrBelow(preferred);
         // The boundary is beyond 'preferred' if the log starts in the middle of a large message. No whole message can
         // be released then.
-        long target = boundary.offset() <= preferred ? Math.max(stored, boundary.offset()) : stored;
+        long target = boundary.offset() <= preferred ? Math.max(logStart, boundary.offset()) : logStart;
         if (required > target) {
-            target = nextEnd == StreamPosition.UNKNOWN ? Math.min(required, Math.max(target, last.offset())) : required;
+            target = nextMessageEnd == StreamPosition.UNKNOWN
+                    ? Math.min(required, Math.max(target, lastBoundary.offset()))
+                    : required;
         }
-        if (target <= stored) {
+        if (target <= logStart) {
             return false;
         }
-        stored = target;
-        if (low.offset() < stored) {
-            low = firstBoundaryFrom(stored);
+        logStart = target;
+        if (firstBoundary.offset() < logStart) {
+            firstBoundary = firstBoundaryFrom(logStart);
         }
-        while (!marks.isEmpty() && marks.getFirst().offset() <= low.offset()) {
-            marks.removeFirst();
+        while (!sampledBoundaries.isEmpty() && sampledBoundaries.getFirst().offset() <= firstBoundary.offset()) {
+            sampledBoundaries.removeFirst();
         }
         return true;
     }

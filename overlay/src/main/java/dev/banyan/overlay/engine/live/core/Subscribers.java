@@ -6,10 +6,10 @@ import java.util.function.Predicate;
 
 /** Manages the local subscriptions, and starts and ends their reading of each stream. */
 final class Subscribers {
-    /** The maximum number of archived streams for which one subscription has a {@link Search} running at a time. */
-    private static final int FETCHES_MAX = 32;
+    /** The maximum number of archived streams for which one subscription has a {@link ArchiveSearch} running at a time. */
+    private static final int SEARCHES_MAX = 32;
 
-    final PendingCounts pendingCounts;
+    final LingeringCounts pendingCounts;
 
     private final LiveState state;
     private final LiveReports reports;
@@ -17,12 +17,12 @@ final class Subscribers {
     Subscribers(LiveState state, LiveReports reports) {
         this.reports = reports;
         this.state = state;
-        this.pendingCounts = new PendingCounts(state);
+        this.pendingCounts = new LingeringCounts(state);
     }
 
-    void subscribed(long number, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
+    void subscribe(long number, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
         if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
-            state.refuse("subscription to " + TopicFilter.display(name), "subscription-limit");
+            state.reportLimitReached("subscription to " + TopicFilter.display(name), "subscription-limit");
             fail(
                     number,
                     "this node has reached its limit of " + state.settings.subscriptionLimit()
@@ -42,7 +42,7 @@ final class Subscribers {
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
-        for (TopicState covered : topic.covered()) {
+        for (TopicState covered : topic.coveredTopics()) {
             attach(subscription, covered);
         }
         if (!start.isLatest()) {
@@ -58,8 +58,8 @@ final class Subscribers {
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
         for (StreamState stream : topic.streams.values()) {
-            if (stream.held) {
-                begin(subscription, stream);
+            if (stream.hasLog) {
+                startReading(subscription, stream);
             }
             state.touch(stream);
         }
@@ -67,7 +67,7 @@ final class Subscribers {
 
     void failAll(TopicState pattern, String reason) {
         for (long number : List.copyOf(pattern.subscriptions.keySet())) {
-            unsubscribed(number);
+            unsubscribe(number);
             fail(number, reason);
         }
     }
@@ -76,7 +76,7 @@ final class Subscribers {
         state.emit(new LiveEffect.SubscriptionFailed(subscription, reason));
     }
 
-    void unsubscribed(long number) {
+    void unsubscribe(long number) {
         SubscriptionState subscription = state.subscriptions.remove(number);
         if (subscription == null) {
             return;
@@ -91,41 +91,41 @@ final class Subscribers {
         }
         for (Cursor cursor : subscription.cursors.values()) {
             cursor.close();
-            cursor.stream.subscribers.remove(cursor);
+            cursor.stream.localCursors.remove(cursor);
             state.touch(cursor.stream);
         }
         subscription.cursors.clear();
         state.catchingUp.remove(subscription);
     }
 
-    void granted(long number, long bytes) {
+    void raiseCreditTo(long number, long bytes) {
         SubscriptionState subscription = state.subscriptions.get(number);
         if (subscription != null) {
-            subscription.granted(state, bytes);
-            subscription.pump(state);
+            subscription.raiseCreditTo(state, bytes);
+            subscription.transferQueued(state);
         }
     }
 
     /** Starts the topic's subscriptions on a stream that has a new log, or that has resumed after its end. */
     void streamBegan(StreamState stream) {
-        if (stream.held) {
-            stream.topic.subscriptions.values().forEach(subscription -> begin(subscription, stream));
+        if (stream.hasLog) {
+            stream.topic.subscriptions.values().forEach(subscription -> startReading(subscription, stream));
         }
     }
 
-    private void begin(SubscriptionState subscription, StreamState stream) {
+    private void startReading(SubscriptionState subscription, StreamState stream) {
         if (subscription.hasStarted(stream)) {
             return;
         }
         if (subscription.refuses.test(stream.id)) {
-            stream.refusedHere = true;
+            stream.rejectedLocally = true;
             reports.demoted(state.self, stream);
         }
         if (subscription.needsReadinessFor(stream)) {
             subscription.deferred.add(stream);
-        } else if (subscription.isFlooded()) {
+        } else if (subscription.mustDeferStarts()) {
             subscription.deferred.add(stream);
-            stream.skippedHere = true;
+            stream.deferredLocally = true;
             reports.demoted(state.self, stream);
         } else {
             Cursor cursor = subscription.open(state, stream);
@@ -138,7 +138,7 @@ final class Subscribers {
 
     /**
      * Queues an archived stream for each subscription that lacks some of its messages; {@link #catchUp} processes the queue.
-     * A ready subscription that may already have read the stream ({@link StreamState#doubtfulForSerial}) is interrupted
+     * A ready subscription that may already have read the stream ({@link StreamState#maybeReadUpToSerial}) is interrupted
      * instead.
      */
     void queueArchived(StreamState stream) {
@@ -148,11 +148,11 @@ final class Subscribers {
     }
 
     private void queueArchived(SubscriptionState subscription, StreamState stream) {
-        if (!subscription.lacks(stream)
+        if (!subscription.needsToStart(stream)
                 || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
             return;
         }
-        if (subscription.serial <= stream.doubtfulForSerial && subscription.ready) {
+        if (subscription.serial <= stream.maybeReadUpToSerial && subscription.ready) {
             subscription.interrupt(state);
         } else {
             subscription.queuedArchived.add(stream);
@@ -167,38 +167,38 @@ final class Subscribers {
         while (!state.catchingUp.isEmpty()) {
             SubscriptionState subscription = state.catchingUp.iterator().next();
             state.catchingUp.remove(subscription);
-            subscription.pump(state);
-            if (subscription.ready && !subscription.isFlooded()) {
-                beginDeferred(subscription);
+            subscription.transferQueued(state);
+            if (subscription.ready && !subscription.mustDeferStarts()) {
+                startReadingDeferred(subscription);
             }
             Iterator<StreamState> queuedArchived = subscription.queuedArchived.iterator();
             while (queuedArchived.hasNext()
                     && subscription.roomBytes() > 0
-                    && subscription.fetching.size() < FETCHES_MAX) {
+                    && subscription.searching.size() < SEARCHES_MAX) {
                 StreamState stream = queuedArchived.next();
                 queuedArchived.remove();
-                subscription.fetching.add(stream);
+                subscription.searching.add(stream);
                 stream.search().subscriptions.add(subscription);
                 state.touch(stream);
             }
         }
     }
 
-    private void beginDeferred(SubscriptionState subscription) {
+    private void startReadingDeferred(SubscriptionState subscription) {
         List<StreamState> deferred = List.copyOf(subscription.deferred);
         subscription.deferred.clear();
         for (StreamState stream : deferred) {
-            stream.skippedHere = stream.topic.subscriptions.values().stream()
+            stream.deferredLocally = stream.topic.subscriptions.values().stream()
                     .anyMatch(other -> other.ready && other.deferred.contains(stream));
-            begin(subscription, stream);
+            startReading(subscription, stream);
             state.touch(stream);
         }
     }
 
     /** Starts a subscription on an archived stream whose search has ended. Without a log, this only reports a gap. */
-    void beginArchived(SubscriptionState subscription, StreamState stream) {
-        boolean wantsGap = subscription.isPromised(stream) || subscription.start.isNumber();
-        if (subscription.lacks(stream) && (stream.held || wantsGap)) {
+    void startReadingArchived(SubscriptionState subscription, StreamState stream) {
+        boolean wantsGap = subscription.isOwedMessagesOf(stream) || subscription.start.isNumber();
+        if (subscription.needsToStart(stream) && (stream.hasLog || wantsGap)) {
             subscription.open(state, stream);
         }
     }
@@ -207,11 +207,11 @@ final class Subscribers {
      * Lets the readers of an ended stream continue from the archive. Returns false if a subscription still needs the
      * log and the archive has no room to pin it; the stream must then not be archived yet.
      */
-    boolean releaseToArchive(StreamState stream) {
-        if (!stream.subscribers.isEmpty() && !state.archive.canPin(stream) && !releaseReaders(stream)) {
+    boolean tryReleaseToArchive(StreamState stream) {
+        if (!stream.localCursors.isEmpty() && !state.archive.canPin(stream) && !tryReleaseReaders(stream)) {
             return false;
         }
-        for (Cursor cursor : stream.subscribers) {
+        for (Cursor cursor : stream.localCursors) {
             ((SubscriptionState) cursor.outlet).addToBacklog(state, cursor);
         }
         for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
@@ -226,11 +226,11 @@ final class Subscribers {
      * Returns true if no subscription needs the log. Demotes the readers that have nothing left to read, and marks the backlog of
      * each subscription that still needs the log as full.
      */
-    private boolean releaseReaders(StreamState stream) {
+    private boolean tryReleaseReaders(StreamState stream) {
         boolean free = true;
-        for (Cursor cursor : stream.subscribers) {
+        for (Cursor cursor : stream.localCursors) {
             SubscriptionState subscription = (SubscriptionState) cursor.outlet;
-            if (cursor.available() <= 0) {
+            if (cursor.availableBytes() <= 0) {
                 // This reader has read all available bytes, so it must not delay archiving.
                 cursor.demoted = true;
             } else if (cursor.isWaitedFor()) {
@@ -246,17 +246,17 @@ final class Subscribers {
         if (!stream.isEnded()) {
             return;
         }
-        for (int i = stream.subscribers.size() - 1; i >= 0; i--) {
-            Cursor cursor = stream.subscribers.get(i);
-            if (cursor.offset >= stream.end) {
-                ((SubscriptionState) cursor.outlet).ended(state, cursor);
+        for (int i = stream.localCursors.size() - 1; i >= 0; i--) {
+            Cursor cursor = stream.localCursors.get(i);
+            if (cursor.offset >= stream.finalOffset) {
+                ((SubscriptionState) cursor.outlet).endReading(state, cursor);
             }
         }
     }
 
     /** Makes the topic's subscriptions ready, because all existing streams of the topic are now known. */
     void synced(TopicState topic) {
-        topic.synced = true;
+        topic.knowsAllStreams = true;
         for (SubscriptionState subscription : topic.subscriptions.values()) {
             // A subscription to a pattern becomes ready with the pattern, not with a topic that it matches.
             if (!subscription.ready && subscription.topic == topic) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * room for one of these streams.
  */
 final class SubscriptionState extends Outlet {
-    /** The backlog may occupy {@code 1 / BACKLOG_SHARE} of the memory that all streams share. */
-    private static final int BACKLOG_SHARE = 4;
+    /** The backlog may occupy {@code 1 / BACKLOG_MEMORY_DIVISOR} of the memory that all streams share. */
+    private static final int BACKLOG_MEMORY_DIVISOR = 4;
 
     final long number;
     final TopicState topic;
@@ -30,18 +30,18 @@ final class SubscriptionState extends Outlet {
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
 
     /** For each stream that was not yet being read when the subscription became ready, its last known message number then. */
-    private final LinkedHashMap<StreamId, Long> lastWhenReady = new LinkedHashMap<>();
+    private final LinkedHashMap<StreamId, Long> lastNumbersWhenReady = new LinkedHashMap<>();
 
     /** The positions at which to resume the streams that were reported as lost; at most {@code tombstone-limit}. */
-    private final LinkedHashMap<StreamId, StreamPosition> lostAt = new LinkedHashMap<>();
+    private final LinkedHashMap<StreamId, StreamPosition> resumePositions = new LinkedHashMap<>();
 
-    /** The unarchived streams to start once the subscription is ready and {@link #isFlooded} is false. */
+    /** The unarchived streams to start once the subscription is ready and {@link #mustDeferStarts} is false. */
     final LinkedHashSet<StreamState> deferred = new LinkedHashSet<>();
 
-    /** The archived streams that are still to be read. They move to {@link #fetching} when their search starts. */
+    /** The archived streams that are still to be read. They move to {@link #searching} when their search starts. */
     final LinkedHashSet<StreamState> queuedArchived = new LinkedHashSet<>();
 
-    final LinkedHashSet<StreamState> fetching = new LinkedHashSet<>();
+    final LinkedHashSet<StreamState> searching = new LinkedHashSet<>();
 
     /** Orders the subscriptions of this node by age. */
     final long serial;
@@ -56,7 +56,7 @@ final class SubscriptionState extends Outlet {
     private final MessageTurns turns;
     private long grantedBytes;
     private long deliveredBytes;
-    private long deliveredNanos;
+    private long lastDeliveryNanos;
 
     private int backlogCount;
 
@@ -83,10 +83,10 @@ final class SubscriptionState extends Outlet {
         ready = true;
         readyAtRoot = state.root;
         readyNanos = state.elapsedNanos();
-        for (TopicState covered : topic.covered()) {
+        for (TopicState covered : topic.coveredTopics()) {
             for (StreamState stream : covered.streams.values()) {
                 if (!cursors.containsKey(stream.id)) {
-                    lastWhenReady.put(stream.id, stream.lastNumber());
+                    lastNumbersWhenReady.put(stream.id, stream.lastNumber());
                 }
             }
         }
@@ -105,12 +105,13 @@ final class SubscriptionState extends Outlet {
     }
 
     boolean hasStarted(StreamState stream) {
-        return cursors.containsKey(stream.id) || (serial <= stream.closedForSerial && !lostAt.containsKey(stream.id));
+        return cursors.containsKey(stream.id)
+                || (serial <= stream.closedUpToSerial && !resumePositions.containsKey(stream.id));
     }
 
     /** Whether the subscription has not started to read this ended stream, but wants some of its messages. */
-    boolean lacks(StreamState stream) {
-        return !hasStarted(stream) && firstWanted(stream) <= stream.finalPosition.number();
+    boolean needsToStart(StreamState stream) {
+        return !hasStarted(stream) && firstWantedNumber(stream) <= stream.finalPosition.number();
     }
 
     /**
@@ -118,13 +119,14 @@ final class SubscriptionState extends Outlet {
      * some of the messages were published after the subscription became ready, or if the subscription was reading the
      * stream when it ended with {@link EndCause#LOST}.
      */
-    boolean isPromised(StreamState stream) {
-        return lostAt.containsKey(stream.id) || lastBeforeReady(stream) < stream.finalPosition.number();
+    boolean isOwedMessagesOf(StreamState stream) {
+        return resumePositions.containsKey(stream.id) || lastNumberBeforeReady(stream) < stream.finalPosition.number();
     }
 
-    private long lastBeforeReady(StreamState stream) {
+    private long lastNumberBeforeReady(StreamState stream) {
         return ready
-                ? Math.max(lastWhenReady.getOrDefault(stream.id, 0L), stream.timeline.numberBefore(readyNanos))
+                ? Math.max(
+                        lastNumbersWhenReady.getOrDefault(stream.id, 0L), stream.timeline.lastNumberBefore(readyNanos))
                 : stream.lastNumber();
     }
 
@@ -133,54 +135,55 @@ final class SubscriptionState extends Outlet {
      * the last message cannot be used instead, because a node of an older version announces no number if it has no log.
      */
     private boolean isOfUnknownAge(StreamState stream) {
-        return !stream.timeline.dated && (!ready || lastWhenReady.containsKey(stream.id));
+        return !stream.timeline.dated && (!ready || lastNumbersWhenReady.containsKey(stream.id));
     }
 
-    long firstWanted(StreamState stream) {
-        StreamPosition lost = lostAt.get(stream.id);
+    long firstWantedNumber(StreamState stream) {
+        StreamPosition lost = resumePositions.get(stream.id);
         if (lost != null) {
             return lost.number() + 1;
         }
-        long before = lastBeforeReady(stream);
+        long before = lastNumberBeforeReady(stream);
         if (!start.isNumber()) {
             return start.isLatest() ? before + 1 : 1;
         }
-        if (stream.inherited && !stream.timeline.dated) {
+        if (stream.mayPredateProcess && !stream.timeline.dated) {
             before = stream.lastNumber();
         }
         // If this publisher had not reached the start number when the subscription became ready, assume that the number
         // refers to another publisher, and read this stream from its first message. Use the start number anyway if the
         // publisher's progress at that time is unknown, or if the stream is archived and has no message that was
         // published after that time.
-        boolean applies =
-                start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.archived && !isPromised(stream));
+        boolean applies = start.number() <= before + 1
+                || isOfUnknownAge(stream)
+                || (stream.archived && !isOwedMessagesOf(stream));
         return applies ? start.number() : 1;
     }
 
     /** Starts reading a stream. If the stream has ended and this node has no log, all wanted messages become a gap. */
     Cursor open(LiveState state, StreamState stream) {
-        long from = firstWanted(stream);
-        StreamPosition at = stream.held ? stream.boundaryBefore(from) : stream.finalPosition;
-        StreamPosition lost = lostAt.remove(stream.id);
+        long from = firstWantedNumber(stream);
+        StreamPosition at = stream.hasLog ? stream.boundaryBefore(from) : stream.finalPosition;
+        StreamPosition lost = resumePositions.remove(stream.id);
         if (lost != null) {
             at = lost.compareTo(at) > 0 ? lost : at;
-            from = LiveEffect.StreamStarted.GO_ON;
+            from = LiveEffect.StreamStarted.AFTER_LAST_DELIVERED;
         } else if (!start.isNumber()) {
-            long skipped = isOfUnknownAge(stream) ? at.number() : Math.min(at.number(), lastBeforeReady(stream));
+            long skipped = isOfUnknownAge(stream) ? at.number() : Math.min(at.number(), lastNumberBeforeReady(stream));
             from = Math.max(from, skipped + 1);
         }
-        lastWhenReady.remove(stream.id);
+        lastNumbersWhenReady.remove(stream.id);
         Cursor cursor = new Cursor(stream, this, null);
         cursor.openAt(at.offset(), Long.MAX_VALUE);
         cursors.put(stream.id, cursor);
-        stream.subscribers.add(cursor);
+        stream.localCursors.add(cursor);
         startsWithoutCredit = roomBytes() > 0 ? 0 : startsWithoutCredit + 1;
         state.emit(new LiveEffect.StreamStarted(number, stream.id, at, from));
         return cursor;
     }
 
-    void fetched(LiveState state, StreamState stream) {
-        if (fetching.remove(stream)) {
+    void searchEnded(LiveState state, StreamState stream) {
+        if (searching.remove(stream)) {
             state.catchingUp.add(this);
         }
     }
@@ -188,18 +191,18 @@ final class SubscriptionState extends Outlet {
     // ---- slow readers
 
     void addToBacklog(LiveState state, Cursor cursor) {
-        if (cursor.backlogBytes == 0 && cursor.isWaitedFor() && cursor.available() > 0) {
-            cursor.backlogBytes = Archive.cost(cursor.stream, cursor.stream.have - cursor.stream.stored);
+        if (cursor.backlogBytes == 0 && cursor.isWaitedFor() && cursor.availableBytes() > 0) {
+            cursor.backlogBytes = Archive.memoryCost(cursor.stream, cursor.stream.logEnd - cursor.stream.logStart);
             backlogBytes += cursor.backlogBytes;
             backlogCount++;
-            if (exceedsQuota()) {
+            if (isBacklogAtLimit()) {
                 markBacklogFull(state);
             }
         }
     }
 
-    private boolean exceedsQuota() {
-        return backlogCount >= settings.streamLimit() || backlogBytes > settings.sharedBytes() / BACKLOG_SHARE;
+    private boolean isBacklogAtLimit() {
+        return backlogCount >= settings.streamLimit() || backlogBytes > settings.sharedBytes() / BACKLOG_MEMORY_DIVISOR;
     }
 
     void markBacklogFull(LiveState state) {
@@ -209,7 +212,7 @@ final class SubscriptionState extends Outlet {
     }
 
     /** Whether this node reports the subscription's read position instead of the log's end, which delays acknowledgements. */
-    boolean holdsBack() {
+    boolean delaysAcknowledgements() {
         return policy == SlowPolicy.BLOCK && backlogFullNanos != LiveState.NEVER;
     }
 
@@ -219,7 +222,7 @@ final class SubscriptionState extends Outlet {
      */
     boolean isOverdue(long nowNanos) {
         return backlogFullNanos != LiveState.NEVER
-                && nowNanos - Math.min(backlogFullNanos, deliveredNanos)
+                && nowNanos - Math.min(backlogFullNanos, lastDeliveryNanos)
                         >= settings.slowGrace().toNanos();
     }
 
@@ -227,7 +230,7 @@ final class SubscriptionState extends Outlet {
      * Whether the start of further streams must be postponed. Each start queues a notification for the application, so
      * the number of starts is limited while the subscription has no credit. Never true under {@link SlowPolicy#BLOCK}.
      */
-    boolean isFlooded() {
+    boolean mustDeferStarts() {
         return policy != SlowPolicy.BLOCK && roomBytes() <= 0 && startsWithoutCredit >= settings.tombstoneLimit();
     }
 
@@ -236,7 +239,7 @@ final class SubscriptionState extends Outlet {
         cursor.demoted = true;
         if (!demotionReported) {
             demotionReported = true;
-            reportTooSlow(state, cursor.stream, state.nowNanos - Math.min(backlogFullNanos, deliveredNanos));
+            reportTooSlow(state, cursor.stream, state.nowNanos - Math.min(backlogFullNanos, lastDeliveryNanos));
         }
     }
 
@@ -244,7 +247,7 @@ final class SubscriptionState extends Outlet {
         state.counters.demotions++;
         state.emit(
                 policy == SlowPolicy.DISCONNECT
-                        ? new LiveEffect.SubscriptionCut(number, stream.id)
+                        ? new LiveEffect.DisconnectSubscription(number, stream.id)
                         : new LiveEffect.SubscriberDemoted(number, stream.id, stalledNanos));
     }
 
@@ -257,14 +260,15 @@ final class SubscriptionState extends Outlet {
      * following deadlock. Two subscriptions have begun messages of the same streams in a different order, and each
      * stalls the streams whose messages the other needs to finish.
      */
-    boolean excuse(LiveState state, Cursor cursor) {
+    boolean excuseWaitForTurn(LiveState state, Cursor cursor) {
         if (!turns.isWaiting(cursor)) {
             return false;
         }
-        boolean idle = state.nowNanos - deliveredNanos >= settings.slowGrace().toNanos() / 2;
+        boolean idle =
+                state.nowNanos - lastDeliveryNanos >= settings.slowGrace().toNanos() / 2;
         if (idle && roomBytes() > 0) {
             state.touch(turns.admitLowest().stream);
-            deliveredNanos = state.nowNanos;
+            lastDeliveryNanos = state.nowNanos;
             return true;
         }
         return !idle;
@@ -277,19 +281,19 @@ final class SubscriptionState extends Outlet {
         if (ready && interruptedNanos != state.nowNanos) {
             interruptedNanos = state.nowNanos;
             interruptionPending = true;
-            reportGaps(state);
+            flushNotifications(state);
         }
     }
 
-    void granted(LiveState state, long bytes) {
+    void raiseCreditTo(LiveState state, long bytes) {
         grantedBytes = Math.max(grantedBytes, bytes);
         if (!queuedArchived.isEmpty() || !deferred.isEmpty()) {
             state.catchingUp.add(this);
         }
-        reportGaps(state);
+        flushNotifications(state);
         for (Cursor cursor : cursors.values()) {
             // A delivery normally ends a demotion, but after a gap there may be nothing left to deliver.
-            if (cursor.demoted && roomBytes() > 0 && cursor.offset >= cursor.stream.have) {
+            if (cursor.demoted && roomBytes() > 0 && cursor.offset >= cursor.stream.logEnd) {
                 cursor.demoted = false;
                 state.touch(cursor.stream);
             }
@@ -299,12 +303,12 @@ final class SubscriptionState extends Outlet {
     /**
      * Reports a gap. While the subscription has no credit, the gaps of a stream are coalesced, so that they do not accumulate.
      */
-    void missed(LiveState state, LiveEffect.GapFound gap) {
+    void reportGap(LiveState state, LiveEffect.GapFound gap) {
         gaps.put(gap.stream(), gap);
-        reportGaps(state);
+        flushNotifications(state);
     }
 
-    private void reportGaps(LiveState state) {
+    private void flushNotifications(LiveState state) {
         if (roomBytes() > 0) {
             gaps.values().forEach(state::emit);
             gaps.clear();
@@ -318,20 +322,20 @@ final class SubscriptionState extends Outlet {
     /** Reports the unread rest of an ended stream as a gap, and ends the stream. */
     void abandon(LiveState state, Cursor cursor, GapReason reason) {
         StreamState stream = cursor.stream;
-        if (cursor.offset < stream.end) {
-            missed(state, new LiveEffect.GapFound(number, stream.id, stream.finalPosition, reason));
+        if (cursor.offset < stream.finalOffset) {
+            reportGap(state, new LiveEffect.GapFound(number, stream.id, stream.finalPosition, reason));
         }
-        ended(state, cursor);
+        endReading(state, cursor);
     }
 
     /** Closes the cursor of a stream that the subscription has read or skipped to its end, and notifies the application. */
-    void ended(LiveState state, Cursor cursor) {
-        ended(state, cursor, cursor.stream.finalPosition, cursor.stream.endCause);
+    void endReading(LiveState state, Cursor cursor) {
+        endReading(state, cursor, cursor.stream.finalPosition, cursor.stream.endCause);
     }
 
-    void ended(LiveState state, Cursor cursor, StreamPosition last, EndCause cause) {
+    void endReading(LiveState state, Cursor cursor, StreamPosition last, EndCause cause) {
         StreamState stream = cursor.stream;
-        stream.subscribers.remove(cursor);
+        stream.localCursors.remove(cursor);
         cursor.close();
         dequeue(cursor);
         turns.remove(cursor);
@@ -339,15 +343,15 @@ final class SubscriptionState extends Outlet {
         if (cursor.backlogBytes > 0) {
             backlogBytes -= cursor.backlogBytes;
             backlogCount--;
-            if (!exceedsQuota()) {
+            if (!isBacklogAtLimit()) {
                 backlogFullNanos = LiveState.NEVER;
                 demotionReported = false;
             }
         }
         if (cause == EndCause.LOST) {
-            lostAt.put(stream.id, last);
-            if (lostAt.size() > settings.tombstoneLimit()) {
-                lostAt.remove(lostAt.keySet().iterator().next());
+            resumePositions.put(stream.id, last);
+            if (resumePositions.size() > settings.tombstoneLimit()) {
+                resumePositions.remove(resumePositions.keySet().iterator().next());
             }
         }
         LiveEffect gap = gaps.remove(stream.id);
@@ -364,25 +368,25 @@ final class SubscriptionState extends Outlet {
     }
 
     @Override
-    int allow(Cursor cursor, int bytes) {
-        return turns.take(cursor, bytes, cursors.size());
+    int allowedBytes(Cursor cursor, int bytes) {
+        return turns.allowedBytes(cursor, bytes, cursors.size());
     }
 
     @Override
     @Nullable
     Cursor admitNext(boolean idle) {
-        return turns.next(idle);
+        return turns.admitNext(idle);
     }
 
     @Override
-    boolean mayOverrun() {
+    boolean mayExceedRoom() {
         return false;
     }
 
     @Override
-    void take(LiveState state, Cursor cursor, int bytes) {
+    void transfer(LiveState state, Cursor cursor, int bytes) {
         deliveredBytes += bytes;
-        deliveredNanos = state.nowNanos;
+        lastDeliveryNanos = state.nowNanos;
         if (cursor.demoted) {
             cursor.recordProgress(bytes, state.nowNanos, state.settings);
         }

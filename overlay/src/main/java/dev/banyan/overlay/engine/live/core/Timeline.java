@@ -30,7 +30,7 @@ final class Timeline {
     /** The points, ascending in both message number and time. */
     private final List<Point> points = new ArrayList<>(1);
 
-    private long newestUntilNanos = Long.MIN_VALUE;
+    private long coalesceUntilNanos = Long.MIN_VALUE;
 
     /**
      * Whether the times originate from the publisher. If not, they only state when a relaying node saw the messages. A
@@ -42,23 +42,23 @@ final class Timeline {
         return points.isEmpty() ? 0 : points.get(points.size() - 1).number;
     }
 
-    void reached(long number, long nowNanos) {
+    void recordPublishedBy(long number, long nowNanos) {
         if (number <= lastNumber()) {
             return;
         }
-        if (nowNanos < newestUntilNanos) {
+        if (nowNanos < coalesceUntilNanos) {
             Point newest = points.get(points.size() - 1);
             newest.number = number;
             newest.nanos = nowNanos;
         } else {
             points.add(new Point(number, nowNanos));
-            newestUntilNanos = nowNanos + RESOLUTION_NANOS;
-            thin(nowNanos);
+            coalesceUntilNanos = nowNanos + RESOLUTION_NANOS;
+            downsample(nowNanos);
         }
     }
 
     /** Returns the number of the last message that was certainly published before the time; 0 if there is none. */
-    long numberBefore(long nanos) {
+    long lastNumberBefore(long nanos) {
         for (int i = points.size() - 1; i >= 0; i--) {
             if (points.get(i).nanos < nanos) {
                 return points.get(i).number;
@@ -80,14 +80,14 @@ final class Timeline {
                 points.add(point);
             }
         }
-        newestUntilNanos = Long.MIN_VALUE;
-        thin(nowNanos);
+        coalesceUntilNanos = Long.MIN_VALUE;
+        downsample(nowNanos);
     }
 
     RecoveryMessage.History history(StreamId stream, long nowNanos) {
         List<RecoveryMessage.Mark> marks = new ArrayList<>(points.size());
         for (Point point : points) {
-            marks.add(new RecoveryMessage.Mark(point.number, LiveState.age(point.nanos, nowNanos)));
+            marks.add(new RecoveryMessage.Mark(point.number, LiveState.ageNanos(point.nanos, nowNanos)));
         }
         return new RecoveryMessage.History(stream, dated, marks);
     }
@@ -98,7 +98,7 @@ final class Timeline {
      * time between the two adjacent points. The last point of a burst of messages tends to be kept, because the next point is
      * much later.
      */
-    private void thin(long nowNanos) {
+    private void downsample(long nowNanos) {
         while (points.size() > RecoveryMessage.MARKS_MAX) {
             int densest = 1;
             double least = Double.MAX_VALUE;

@@ -21,8 +21,8 @@ public record TopicFilter(String text) {
     /** The prefix of the names of the topics that nodes use among themselves. No pattern matches these topics. */
     public static final String INTERNAL_PREFIX = "$banyan.store.";
 
-    private static final String ONE = "*";
-    private static final String REST = ">";
+    private static final String ONE_TOKEN = "*";
+    private static final String REMAINING_TOKENS = ">";
 
     /**
      * Validates a pattern.
@@ -30,21 +30,21 @@ public record TopicFilter(String text) {
      * @throws IllegalArgumentException if the pattern is invalid; the message says why
      */
     public TopicFilter {
-        StreamId.checkedTopic(text);
+        StreamId.requireValidTopic(text);
         String[] tokens = text.split("\\.", -1);
         for (int i = 0; i < tokens.length; i++) {
-            check(tokens[i], i == tokens.length - 1);
+            checkToken(tokens[i], i == tokens.length - 1);
         }
     }
 
-    private static void check(String token, boolean isLast) {
+    private static void checkToken(String token, boolean isLast) {
         if (token.isEmpty()) {
             throw new IllegalArgumentException("it has an empty token; remove the leading, trailing or repeated dot");
         }
-        if (token.equals(REST) && !isLast) {
+        if (token.equals(REMAINING_TOKENS) && !isLast) {
             throw new IllegalArgumentException("'>' must be the last token; use '*' to match one token");
         }
-        if (token.length() > 1 && (token.contains(ONE) || token.contains(REST))) {
+        if (token.length() > 1 && (token.contains(ONE_TOKEN) || token.contains(REMAINING_TOKENS))) {
             throw new IllegalArgumentException("the token '" + token
                     + "' contains a wildcard; '*' and '>' must stand alone between dots, as in 'prices.*'");
         }
@@ -90,12 +90,12 @@ public record TopicFilter(String text) {
         int at = 0;
         int topicAt = 0;
         while (at <= text.length() && topicAt <= topic.length()) {
-            if (text.startsWith(REST, at)) {
+            if (text.startsWith(REMAINING_TOKENS, at)) {
                 return true;
             }
             int length = tokenLength(text, at);
             int topicLength = tokenLength(topic, topicAt);
-            if (!text.startsWith(ONE, at)
+            if (!text.startsWith(ONE_TOKEN, at)
                     && (length != topicLength || !text.regionMatches(at, topic, topicAt, length))) {
                 return false;
             }
@@ -110,7 +110,7 @@ public record TopicFilter(String text) {
      * the {@link #key} of another pattern.
      */
     public boolean overlaps(String key) {
-        return compare(key, false);
+        return overlapsOrCovers(key, false);
     }
 
     /**
@@ -118,20 +118,20 @@ public record TopicFilter(String text) {
      * {@link #key} of another pattern.
      */
     public boolean covers(String key) {
-        return compare(key, true);
+        return overlapsOrCovers(key, true);
     }
 
-    private boolean compare(String key, boolean mustCover) {
+    private boolean overlapsOrCovers(String key, boolean mustCover) {
         if (!key.startsWith(KEY_PREFIX)) {
             return matches(key);
         }
         String[] own = text.split("\\.", -1);
         String[] other = display(key).split("\\.", -1);
         for (int i = 0; i < Math.min(own.length, other.length); i++) {
-            if (own[i].equals(REST) || other[i].equals(REST)) {
-                return !mustCover || own[i].equals(REST);
+            if (own[i].equals(REMAINING_TOKENS) || other[i].equals(REMAINING_TOKENS)) {
+                return !mustCover || own[i].equals(REMAINING_TOKENS);
             }
-            if (!own[i].equals(ONE) && !own[i].equals(other[i]) && (mustCover || !other[i].equals(ONE))) {
+            if (!own[i].equals(ONE_TOKEN) && !own[i].equals(other[i]) && (mustCover || !other[i].equals(ONE_TOKEN))) {
                 return false;
             }
         }

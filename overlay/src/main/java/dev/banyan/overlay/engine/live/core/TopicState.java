@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one topic or wildcard pattern at this node: its streams, and the subscriptions and neighbours that want it.
- * A pattern is tracked under its {@link TopicFilter#key}; its {@link #streams} and {@link #parents} stay empty.
+ * A pattern is tracked under its {@link TopicFilter#key}; its {@link #streams} and {@link #requestingParents} stay empty.
  */
 final class TopicState {
     final String name;
@@ -30,21 +30,21 @@ final class TopicState {
     /** The local subscriptions by number, including those to the matching {@link #patterns}. */
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     /** The subscriber count that each child has reported for its subtree, by link number. */
-    final TreeMap<Integer, SubscriberCount> children = new TreeMap<>();
+    final TreeMap<Integer, SubscriberCount> countsByChild = new TreeMap<>();
     /**
      * The link numbers of the parents that have requested the topic for members outside this subtree. There can be
      * several, because a former parent stays in the set until its link closes.
      */
-    final TreeSet<Integer> parents = new TreeSet<>();
+    final TreeSet<Integer> requestingParents = new TreeSet<>();
     /**
      * Whether this node knows all streams that existed when it began to want the topic, so subscriptions can be ready.
      */
-    boolean synced;
+    boolean knowsAllStreams;
 
     /** Whether this node keeps receiving the topic for subscribers that are cut off from the tree and may return. */
-    boolean kept;
+    boolean keptForOrphans;
 
-    /** Whether this node still counts as a subscriber after a cancellation; see {@link PendingCounts}. */
+    /** Whether this node still counts as a subscriber after a cancellation; see {@link LingeringCounts}. */
     boolean isCountPending;
 
     TopicState(String name) {
@@ -61,7 +61,7 @@ final class TopicState {
     }
 
     /** Returns the topics whose streams a subscriber of this topic or pattern receives. */
-    Collection<TopicState> covered() {
+    Collection<TopicState> coveredTopics() {
         return isPattern() ? matches : List.of(this);
     }
 
@@ -70,14 +70,14 @@ final class TopicState {
         return name.equals(topic) || matches(topic);
     }
 
-    /** Whether this topic, or a pattern that matches it, is {@link #kept}. */
-    boolean isKept() {
+    /** Whether this topic, or a pattern that matches it, is {@link #keptForOrphans}. */
+    boolean isKeptForOrphans() {
         for (int i = 0; i < patterns.size(); i++) {
-            if (patterns.get(i).kept) {
+            if (patterns.get(i).keptForOrphans) {
                 return true;
             }
         }
-        return kept;
+        return keptForOrphans;
     }
 
     boolean isWantedHere() {
@@ -86,7 +86,10 @@ final class TopicState {
 
     /** Whether this node, or a neighbour other than the one on the given link, wants the topic. */
     boolean isWantedBesides(int link) {
-        if (kept || isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link)) {
+        if (keptForOrphans
+                || isWantedHere()
+                || containsOtherThan(countsByChild.keySet(), link)
+                || containsOtherThan(requestingParents, link)) {
             return true;
         }
         for (int i = 0; i < patterns.size(); i++) {
@@ -99,7 +102,7 @@ final class TopicState {
 
     /** Whether anybody wants the topic, as far as this node knows. */
     boolean isWanted() {
-        if (kept || isWantedHere() || !children.isEmpty() || !parents.isEmpty()) {
+        if (keptForOrphans || isWantedHere() || !countsByChild.isEmpty() || !requestingParents.isEmpty()) {
             return true;
         }
         for (int i = 0; i < patterns.size(); i++) {
@@ -111,7 +114,7 @@ final class TopicState {
     }
 
     boolean isWantedThrough(int link) {
-        if (children.containsKey(link) || parents.contains(link)) {
+        if (countsByChild.containsKey(link) || requestingParents.contains(link)) {
             return true;
         }
         for (int i = 0; i < patterns.size(); i++) {
@@ -125,13 +128,13 @@ final class TopicState {
     /**
      * Whether the subtree of the child on the given link has a subscription with the policy {@link SlowPolicy#BLOCK}.
      */
-    boolean isBlockedThrough(int link) {
-        SubscriberCount audience = children.get(link);
+    boolean hasBlockingSubscriberBelow(int link) {
+        SubscriberCount audience = countsByChild.get(link);
         return (audience != null && audience.blocking())
-                || patterns.stream().anyMatch(pattern -> pattern.isBlockedThrough(link));
+                || patterns.stream().anyMatch(pattern -> pattern.hasBlockingSubscriberBelow(link));
     }
 
-    private static boolean anyOther(Set<Integer> links, int link) {
+    private static boolean containsOtherThan(Set<Integer> links, int link) {
         return links.size() > (links.contains(link) ? 1 : 0);
     }
 
@@ -141,13 +144,13 @@ final class TopicState {
      * to a matching pattern also reports itself as a subscriber of the topic, as soon as it knows one of the topic's
      * streams.
      */
-    SubscriberCount audience() {
+    SubscriberCount subscriberCount() {
         int members = isWantedHere() ? 1 : 0;
         boolean blocking = false;
         for (SubscriptionState own : subscriptions.values()) {
             blocking |= own.policy == SlowPolicy.BLOCK;
         }
-        for (SubscriberCount child : children.values()) {
+        for (SubscriberCount child : countsByChild.values()) {
             members = Math.min(SubscriberCount.MEMBERS_MAX, members + child.members());
             blocking |= child.blocking();
         }

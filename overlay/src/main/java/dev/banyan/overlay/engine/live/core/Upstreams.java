@@ -29,21 +29,24 @@ final class Upstreams {
             return;
         }
         Channel current = stream.upstream;
-        if (current != null && qualifies(current) && !isIdle(current) && current.peerLow.offset() <= stream.have) {
+        if (current != null
+                && canBeUpstream(current)
+                && !isIdle(current)
+                && current.peerFirstBoundary.offset() <= stream.logEnd) {
             return;
         }
-        Channel best = best(stream);
+        Channel best = bestCandidate(stream);
         if (best == null) {
-            if (current != null && !qualifies(current)) {
+            if (current != null && !canBeUpstream(current)) {
                 dropUpstream(stream);
             }
             grantAhead(stream);
-        } else if (current == null || !qualifies(current)) {
-            follow(best);
-        } else if (best != current && best.peerHave > stream.have && isIdle(current)) {
-            follow(best);
-        } else if (current.peerLow.offset() > stream.have) {
-            follow(best);
+        } else if (current == null || !canBeUpstream(current)) {
+            setUpstream(best);
+        } else if (best != current && best.peerLogEnd > stream.logEnd && isIdle(current)) {
+            setUpstream(best);
+        } else if (current.peerFirstBoundary.offset() > stream.logEnd) {
+            setUpstream(best);
         }
     }
 
@@ -57,8 +60,8 @@ final class Upstreams {
         StreamState stream = channel.stream;
         if (!stream.archived
                 && channel == stream.upstream
-                && channel.peerHave > stream.have
-                && channel.peerLow.offset() <= stream.have) {
+                && channel.peerLogEnd > stream.logEnd
+                && channel.peerFirstBoundary.offset() <= stream.logEnd) {
             retention.grant(channel);
         }
     }
@@ -66,14 +69,14 @@ final class Upstreams {
     /** Discards a log with forged messages. The stream is then received again, preferably from another neighbour. */
     void rewind(StreamState stream) {
         // If several subscriptions report the same forgery, the log is already empty after the first report.
-        if (stream.local || !stream.held || stream.appending || stream.low.offset() >= stream.have) {
+        if (stream.local || !stream.hasLog || stream.appending || stream.firstBoundary.offset() >= stream.logEnd) {
             return;
         }
         stream.rewound = true;
         if (stream.upstream != null) {
-            stream.upstream.forgeries++;
+            stream.upstream.forgeryCount++;
         }
-        jump(stream, stream.low);
+        restartLogAt(stream, stream.firstBoundary);
         retention.rewindSubscribers(stream);
         dropUpstream(stream);
         state.touch(stream);
@@ -85,32 +88,33 @@ final class Upstreams {
      */
     long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;
-        if (current == null || current.peerHave > stream.have) {
+        if (current == null || current.peerLogEnd > stream.logEnd) {
             return Long.MAX_VALUE;
         }
         for (Channel other : stream.channels) {
-            if (other != current && other.peerHave > stream.have && qualifies(other)) {
-                return current.activeNanos + state.settings.upstreamIdle().toNanos();
+            if (other != current && other.peerLogEnd > stream.logEnd && canBeUpstream(other)) {
+                return current.upstreamActiveNanos
+                        + state.settings.upstreamIdle().toNanos();
             }
         }
         return Long.MAX_VALUE;
     }
 
     private boolean isIdle(Channel upstream) {
-        if (upstream.peerHave > upstream.stream.have) {
+        if (upstream.peerLogEnd > upstream.stream.logEnd) {
             return false;
         }
-        return !upstream.proven
-                || state.nowNanos - upstream.activeNanos
+        return !upstream.deliveredAsUpstream
+                || state.nowNanos - upstream.upstreamActiveNanos
                         >= state.settings.upstreamIdle().toNanos();
     }
 
-    private boolean qualifies(Channel channel) {
+    private boolean canBeUpstream(Channel channel) {
         StreamState stream = channel.stream;
         return channel.peerAlias > 0
-                && channel.peerHave != Channel.NO_LOG
+                && channel.peerLogEnd != Channel.NO_LOG
                 && !channel.link.suspected
-                && (!stream.held || Math.max(channel.peerHave, channel.peerLow.offset()) >= stream.have)
+                && (!stream.hasLog || Math.max(channel.peerLogEnd, channel.peerFirstBoundary.offset()) >= stream.logEnd)
                 && stream.topic.isWantedBesides(channel.link.number);
     }
 
@@ -125,10 +129,10 @@ final class Upstreams {
      *   <li>Its channel is older.
      * </ol>
      */
-    private @Nullable Channel best(StreamState stream) {
+    private @Nullable Channel bestCandidate(StreamState stream) {
         Channel best = null;
         for (Channel channel : stream.channels) {
-            if (qualifies(channel) && (best == null || isBetter(channel, best))) {
+            if (canBeUpstream(channel) && (best == null || isBetter(channel, best))) {
                 best = channel;
             }
         }
@@ -139,11 +143,11 @@ final class Upstreams {
         if (suspicion(one) != suspicion(other)) {
             return suspicion(one) < suspicion(other);
         }
-        if (rank(one) != rank(other)) {
-            return rank(one) > rank(other);
+        if (dataRank(one) != dataRank(other)) {
+            return dataRank(one) > dataRank(other);
         }
-        if (one.peerHave != other.peerHave) {
-            return one.peerHave > other.peerHave;
+        if (one.peerLogEnd != other.peerLogEnd) {
+            return one.peerLogEnd > other.peerLogEnd;
         }
         return !one.link.isChild() && other.link.isChild();
     }
@@ -158,28 +162,28 @@ final class Upstreams {
         if (!channel.stream.rewound || channel.stream.isEnded()) {
             return 0;
         }
-        return channel.link.isChild() && !channel.publisherBelow ? Integer.MAX_VALUE : channel.forgeries;
+        return channel.link.isChild() && !channel.publisherBelow ? Integer.MAX_VALUE : channel.forgeryCount;
     }
 
-    private static int rank(Channel channel) {
+    private static int dataRank(Channel channel) {
         StreamState stream = channel.stream;
-        if (stream.held && channel.peerHave <= stream.have) {
+        if (stream.hasLog && channel.peerLogEnd <= stream.logEnd) {
             return 0;
         }
-        return !stream.held || channel.peerLow.offset() <= stream.have ? 2 : 1;
+        return !stream.hasLog || channel.peerFirstBoundary.offset() <= stream.logEnd ? 2 : 1;
     }
 
-    private void follow(Channel next) {
+    private void setUpstream(Channel next) {
         StreamState stream = next.stream;
         Channel before = stream.upstream;
-        if (!stream.held) {
-            begin(stream, next);
-        } else if (next.peerLow.offset() > stream.have) {
-            jump(stream, next.peerLow);
+        if (!stream.hasLog) {
+            createLog(stream, next);
+        } else if (next.peerFirstBoundary.offset() > stream.logEnd) {
+            restartLogAt(stream, next.peerFirstBoundary);
         }
         stream.upstream = next;
-        next.proven = false;
-        next.activeNanos = state.nowNanos;
+        next.deliveredAsUpstream = false;
+        next.upstreamActiveNanos = state.nowNanos;
         if (before == next) {
             revoke(before);
         } else {
@@ -191,41 +195,45 @@ final class Upstreams {
         }
     }
 
-    private void begin(StreamState stream, Channel first) {
-        stream.heardOf(stream.last);
-        StreamPosition at = first.peerLow;
-        stream.restart(at);
+    private void createLog(StreamState stream, Channel first) {
+        stream.recordKnownMessage(stream.lastBoundary);
+        StreamPosition at = first.peerFirstBoundary;
+        stream.restartLog(at);
         // Credit that was granted before the log was restarted no longer applies.
-        stream.limit = stream.have;
-        state.memory.began();
+        stream.creditEnd = stream.logEnd;
+        state.memory.logOpened();
         state.memory.update(stream);
-        state.emit(new LiveEffect.Restart(stream.id, at));
+        state.emit(new LiveEffect.RestartLog(stream.id, at));
         subscribers.streamBegan(stream);
     }
 
-    private void jump(StreamState stream, StreamPosition to) {
-        GapReason reason = stream.demotedHere ? GapReason.SLOW : GapReason.RELEASED;
-        stream.restart(to);
+    private void restartLogAt(StreamState stream, StreamPosition to) {
+        GapReason reason = stream.demotedByNeighbour ? GapReason.SLOW : GapReason.RELEASED;
+        stream.restartLog(to);
         state.memory.update(stream);
-        state.emit(new LiveEffect.Restart(stream.id, to));
-        retention.leaveBehind(stream, reason);
+        state.emit(new LiveEffect.RestartLog(stream.id, to));
+        retention.handleOverrunReaders(stream, reason);
     }
 
     /** Grants a new parent credit for a stream that has no upstream, without waiting for the parent's announcement. */
     private void grantAhead(StreamState stream) {
         PeerLink parent = state.parent;
-        if (parent == null || parent.suspected || stream.upstream != null || stream.ahead != null || !stream.held) {
+        if (parent == null
+                || parent.suspected
+                || stream.upstream != null
+                || stream.grantAheadChannel != null
+                || !stream.hasLog) {
             return;
         }
         Channel channel = parent.channels.get(stream.id);
         if (channel != null
                 && channel.ownAlias > 0
                 && channel.peerAlias == 0
-                && !channel.ignored
+                && !channel.refusedByPeer
                 && !channel.grantedAhead
                 && stream.topic.isWantedBesides(parent.number)) {
             channel.grantedAhead = true;
-            stream.ahead = channel;
+            stream.grantAheadChannel = channel;
             retention.grantAhead(channel);
         }
     }
@@ -235,14 +243,14 @@ final class Upstreams {
      * upstream.
      */
     private void resolveGrantAhead(StreamState stream) {
-        Channel ahead = stream.ahead;
+        Channel ahead = stream.grantAheadChannel;
         if (ahead == null || ahead.peerAlias == 0) {
             return;
         }
-        stream.ahead = null;
+        stream.grantAheadChannel = null;
         if (ahead != stream.upstream) {
             revoke(ahead);
-            giveBackUnused(stream);
+            releaseUnusedMemory(stream);
             state.touch(stream);
         }
     }
@@ -250,22 +258,22 @@ final class Upstreams {
     /** Cancels the credit from {@link #grantAhead}, because the parent refused the stream or its link has closed. */
     void cancelGrantAhead(Channel channel) {
         StreamState stream = channel.stream;
-        if (stream.ahead == channel) {
-            stream.ahead = null;
-            giveBackUnused(stream);
+        if (stream.grantAheadChannel == channel) {
+            stream.grantAheadChannel = null;
+            releaseUnusedMemory(stream);
         }
     }
 
-    private void giveBackUnused(StreamState stream) {
+    private void releaseUnusedMemory(StreamState stream) {
         if (stream.upstream == null) {
-            state.memory.giveBack(stream);
+            state.memory.releaseReservation(stream);
         }
     }
 
     private void dropUpstream(StreamState stream) {
         Channel before = stream.upstream;
         stream.upstream = null;
-        state.memory.giveBack(stream);
+        state.memory.releaseReservation(stream);
         if (before != null && state.links.containsKey(before.link.number)) {
             revoke(before);
         }

@@ -19,57 +19,57 @@ final class Departures {
     private final String self;
     private final long tieBreaker;
     private final long graceMillis;
-    private final boolean signs;
+    private final boolean hasCertificates;
     private final Replica replica;
     private final OwnEntries own;
     private final Reconciler reconciler;
-    private final RootWatch watch;
+    private final DepartureDetector detector;
     private long refuteNanos = TreeProtocol.NEVER;
 
     Departures(
             NodeId self,
             long graceMillis,
-            boolean signs,
+            boolean hasCertificates,
             Replica replica,
             OwnEntries own,
             Reconciler reconciler,
-            RootWatch watch) {
+            DepartureDetector detector) {
         this.self = self.name();
         this.tieBreaker = Digest.mix(self.digest());
         this.graceMillis = graceMillis;
-        this.signs = signs;
+        this.hasCertificates = hasCertificates;
         this.replica = replica;
         this.own = own;
         this.reconciler = reconciler;
-        this.watch = watch;
+        this.detector = detector;
     }
 
     void becameRoot(long nowNanos, List<NodeId> members) {
-        watch.begin(members, nowNanos);
-        replica.entries.forEachByBucket(entry -> expectOwner(nowNanos, entry));
+        detector.becameRoot(members, nowNanos);
+        replica.entries.forEachByBucket(entry -> startTimerIfOwnerMissing(nowNanos, entry));
         members.forEach(member -> retractDeparture(nowNanos, member.name()));
     }
 
     void attached(long nowNanos, List<NodeId> members) {
-        members.forEach(member -> watch.attached(member, nowNanos));
+        members.forEach(member -> detector.attached(member, nowNanos));
         members.forEach(member -> retractDeparture(nowNanos, member.name()));
     }
 
     void detached(long nowNanos, NodeId member) {
-        watch.detached(member);
-        replica.entries.of(member.name()).forEach(entry -> expectOwner(nowNanos, entry));
+        detector.detached(member);
+        replica.entries.ofOwner(member.name()).forEach(entry -> startTimerIfOwnerMissing(nowNanos, entry));
     }
 
-    private void expectOwner(long nowNanos, Entry entry) {
+    private void startTimerIfOwnerMissing(long nowNanos, Entry entry) {
         if (replica.isAlive(entry)) {
-            watch.expect(entry.owner(), nowNanos);
+            detector.startTimerIfMissing(entry.owner(), nowNanos);
         }
     }
 
     /** Announces the return of a departed owner that is in the roster. Voids entries that may be forgotten, so the owner rewrites them. */
     private void retractDeparture(long nowNanos, String owner) {
-        Presence known = replica.presences.toSend(owner, nowNanos);
-        if (known != null && known.gone() && watch.isMember(owner)) {
+        Presence known = replica.presences.getWithRemainingGrace(owner, nowNanos);
+        if (known != null && known.gone() && detector.isMember(owner)) {
             boolean isVoid = known.isVoid() || known.graceMillis() < GRACE_MARGIN_MILLIS;
             announce(nowNanos, owner, false, 0, known.life(), isVoid);
         }
@@ -84,22 +84,22 @@ final class Departures {
             long nowNanos, String owner, boolean gone, long retainedMillis, long upToLife, boolean isVoid) {
         long stamp = replica.presences.nextStamp();
         Presence presence = new Presence(owner, stamp, tieBreaker, gone, retainedMillis, upToLife, isVoid);
-        apply(nowNanos, signs ? presence.canonical(stamp) : presence, null);
+        apply(nowNanos, hasCertificates ? presence.canonical(stamp) : presence, null);
     }
 
     /** @param from the neighbour that already has the presence, if any */
     void apply(long nowNanos, Presence presence, @Nullable Neighbour from) {
         Presence before = replica.presences.get(presence.owner());
         if (before != null && presence.revives(before)) {
-            reconciler.compareSoon(nowNanos);
+            reconciler.scheduleComparison(nowNanos);
         }
         replica.store(nowNanos, presence, from);
-        List<Entry> remaining = replica.entries.of(presence.owner());
+        List<Entry> remaining = replica.entries.ofOwner(presence.owner());
         boolean isOwn = presence.owner().equals(self);
         if (isOwn && own.areVoidedBy(presence)) {
             own.rewriteAbove(nowNanos, presence);
         }
-        if (isOwn && signs && presence.gone()) {
+        if (isOwn && hasCertificates && presence.gone()) {
             refuteNanos = Math.min(refuteNanos, nowNanos + REFUTE_AFTER_NANOS);
         }
         if (presence.gone()) {
@@ -107,7 +107,7 @@ final class Departures {
         }
         // The root of another partition may have announced that the owner is a member, although the owner is not in
         // this root's tree.
-        remaining.forEach(entry -> expectOwner(nowNanos, entry));
+        remaining.forEach(entry -> startTimerIfOwnerMissing(nowNanos, entry));
     }
 
     /** Rewrites this node's entries if its departure is not retracted in time. Presences are unsigned, so the root may have forged it. */
@@ -115,15 +115,15 @@ final class Departures {
         if (nowNanos >= refuteNanos) {
             refuteNanos = TreeProtocol.NEVER;
             Presence presence = replica.presences.get(self);
-            if (presence != null && !replica.entries.of(self).stream().allMatch(replica::isAlive)) {
+            if (presence != null && !replica.entries.ofOwner(self).stream().allMatch(replica::isAlive)) {
                 own.rewriteAbove(nowNanos, presence);
             }
         }
     }
 
-    void announceDue(long nowNanos) {
-        for (String owner : watch.takeDeparted(nowNanos)) {
-            long newest = replica.entries.of(owner).stream()
+    void announceDueDepartures(long nowNanos) {
+        for (String owner : detector.takeDeparted(nowNanos)) {
+            long newest = replica.entries.ofOwner(owner).stream()
                     .mapToLong(Entry::life)
                     .max()
                     .orElse(0);
@@ -132,6 +132,6 @@ final class Departures {
     }
 
     long nextWakeNanos() {
-        return Math.min(refuteNanos, watch.nextWakeNanos());
+        return Math.min(refuteNanos, detector.nextWakeNanos());
     }
 }

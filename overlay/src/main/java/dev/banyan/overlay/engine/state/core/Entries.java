@@ -16,9 +16,9 @@ final class Entries {
     static final int BUCKETS = 256;
 
     private static final int BUCKET_SHIFT = Integer.SIZE - 8;
-    private static final int WITHIN_BUCKET = (1 << BUCKET_SHIFT) - 1;
+    private static final int WITHIN_BUCKET_MASK = (1 << BUCKET_SHIFT) - 1;
     /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries dereferences few other entries. */
-    private static final int OWNER_TAG = 0xff;
+    private static final int OWNER_TAG_MASK = 0xff;
 
     private static final int INITIAL_CAPACITY = 16;
     private static final int FREE = 0;
@@ -38,12 +38,12 @@ final class Entries {
 
     /** The result is never {@link #FREE}. {@link String#hashCode} is cached, and the same in every process. */
     private static int hash(String owner, String table) {
-        int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET;
-        return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG) | tagOf(owner);
+        int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET_MASK;
+        return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG_MASK) | tagOf(owner);
     }
 
     private static int tagOf(String owner) {
-        return Math.max(1, (int) Digest.mix(owner.hashCode()) & OWNER_TAG);
+        return Math.max(1, (int) Digest.mix(owner.hashCode()) & OWNER_TAG_MASK);
     }
 
     /** The size of the entries outside the member table. */
@@ -76,19 +76,19 @@ final class Entries {
 
     @Nullable
     Entry get(String owner, String table) {
-        return slots[find(hash(owner, table), owner, table)];
+        return slots[findSlot(hash(owner, table), owner, table)];
     }
 
     /** Returns the entry's slot, or the free slot at which probing has ended. */
-    private int find(int hash, String owner, String table) {
+    private int findSlot(int hash, String owner, String table) {
         int slot = homeSlot(hash);
-        while (hashes[slot] != FREE && !(hashes[slot] == hash && isOf(slots[slot], owner, table))) {
+        while (hashes[slot] != FREE && !(hashes[slot] == hash && hasKey(slots[slot], owner, table))) {
             slot = nextSlot(slot);
         }
         return slot;
     }
 
-    private static boolean isOf(@Nullable Entry entry, String owner, String table) {
+    private static boolean hasKey(@Nullable Entry entry, String owner, String table) {
         return entry != null && entry.owner().equals(owner) && entry.table().equals(table);
     }
 
@@ -107,21 +107,21 @@ final class Entries {
 
     void put(Entry entry) {
         int hash = hash(entry.owner(), entry.table());
-        int slot = find(hash, entry.owner(), entry.table());
+        int slot = findSlot(hash, entry.owner(), entry.table());
         Entry before = slots[slot];
         if (before != null) {
-            account(before, -1);
+            updateDigestAndSize(before, -1);
         } else if (++count > hashes.length / 4 * 3) {
             grow();
-            slot = find(hash, entry.owner(), entry.table());
+            slot = findSlot(hash, entry.owner(), entry.table());
         }
         hashes[slot] = hash;
         slots[slot] = entry;
-        account(entry, 1);
+        updateDigestAndSize(entry, 1);
     }
 
     /** @param sign 1 for an entry that is added, -1 for one that is removed */
-    private void account(Entry entry, int sign) {
+    private void updateDigestAndSize(Entry entry, int sign) {
         digests[bucketOf(entry.owner())] ^= entry.digest();
         long change = (long) sign * entry.bytes();
         if (entry.isOfMemberTable()) {
@@ -149,12 +149,12 @@ final class Entries {
     }
 
     void remove(Entry entry) {
-        int free = find(hash(entry.owner(), entry.table()), entry.owner(), entry.table());
+        int free = findSlot(hash(entry.owner(), entry.table()), entry.owner(), entry.table());
         Entry held = slots[free];
         if (held == null) {
             return;
         }
-        account(held, -1);
+        updateDigestAndSize(held, -1);
         count--;
         // Backward-shift deletion: later entries of the run move into the gap, unless that precedes their home slot.
         for (int next = nextSlot(free); hashes[next] != FREE; next = nextSlot(next)) {
@@ -168,9 +168,9 @@ final class Entries {
         slots[free] = null;
     }
 
-    List<Entry> of(String owner) {
+    List<Entry> ofOwner(String owner) {
         List<Entry> own = new ArrayList<>();
-        forEach(bucketOf(owner), OWNER_TAG, tagOf(owner), entry -> {
+        forEach(bucketOf(owner), OWNER_TAG_MASK, tagOf(owner), entry -> {
             if (entry.owner().equals(owner)) {
                 own.add(entry);
             }
@@ -201,7 +201,7 @@ final class Entries {
     /** Visits the entries of a bucket for which {@code (hash & mask) == bits}. */
     private void forEach(int bucket, int mask, int bits, Consumer<Entry> visitor) {
         int first = homeSlot(bucket << BUCKET_SHIFT);
-        int last = homeSlot(bucket << BUCKET_SHIFT | WITHIN_BUCKET);
+        int last = homeSlot(bucket << BUCKET_SHIFT | WITHIN_BUCKET_MASK);
         int slot = first;
         for (int seen = 0; seen < hashes.length; seen++) {
             int hash = hashes[slot];

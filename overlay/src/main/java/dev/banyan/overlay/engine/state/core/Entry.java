@@ -27,7 +27,7 @@ public record Entry(
     private static final int OVERHEAD_BYTES = 48;
 
     public Entry {
-        requireTable(table);
+        requireValidTableName(table);
         if (owner.isBlank() || life < 0 || number < 1) {
             throw new IllegalArgumentException(
                     "invalid entry: owner '" + owner + "', incarnation " + life + ", number " + number);
@@ -39,7 +39,7 @@ public record Entry(
     }
 
     /** Returns the name, or throws {@link IllegalArgumentException} if it is not a valid table name. */
-    public static String requireTable(String table) {
+    public static String requireValidTableName(String table) {
         if (table.isBlank() || table.length() > TABLE_CHARS_MAX || table.equals(".") || table.equals("..")) {
             throw new IllegalArgumentException("a table name must have 1 to " + TABLE_CHARS_MAX
                     + " characters and must not be blank, was '" + table + "'");
@@ -59,7 +59,7 @@ public record Entry(
         return life != other.life ? life > other.life : number > other.number;
     }
 
-    Entry with(Seal other) {
+    Entry withSeal(Seal other) {
         return new Entry(owner, table, life, number, writtenMillis, value, Optional.of(other));
     }
 

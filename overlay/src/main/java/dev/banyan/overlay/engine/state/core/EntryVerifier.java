@@ -14,7 +14,7 @@ final class EntryVerifier {
     private static final int BATCH_MAX = 32;
 
     /** With more neighbours waiting than this, the entries of a closed link are dropped. */
-    private static final int WAITING_MAX = 16;
+    private static final int WAITING_NEIGHBOURS_MAX = 16;
 
     /** The most certificate chains per owner. They need this limit because the memory budgets do not count them. */
     private static final int CHAINS_MAX = 4;
@@ -23,7 +23,7 @@ final class EntryVerifier {
     private final StateSignatures signatures;
     private final Replica replica;
     private final UpdateReceiver receiver;
-    private final Set<Neighbour> waiting = new LinkedHashSet<>();
+    private final Set<Neighbour> waitingNeighbours = new LinkedHashSet<>();
     private List<Entry> batch = List.of();
     private @Nullable Neighbour batchSender;
     private boolean hasRejected;
@@ -43,8 +43,8 @@ final class EntryVerifier {
     }
 
     /** Returns the {@link Presence#canonical} form of a received presence; empty if its version exceeds the limits. */
-    Optional<Presence> screen(Presence presence) {
-        if (!Horizon.admits(presence, presence.owner().equals(self), signatures.nowMillis())) {
+    Optional<Presence> validateAndCanonicalize(Presence presence) {
+        if (!VersionLimits.admits(presence, presence.owner().equals(self), signatures.nowMillis())) {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");
             return Optional.empty();
         }
@@ -60,7 +60,7 @@ final class EntryVerifier {
                 continue;
             }
             Entry entry = from.receivedSeals.restore(abbreviated);
-            if (!Horizon.admits(entry, nowMillis)) {
+            if (!VersionLimits.admits(entry, nowMillis)) {
                 signatures.rejected(entry.owner(), "it has an impossible version");
             } else if (entry.seal().isEmpty() && couldChangeReplica(entry)) {
                 signatures.rejectedUnsigned(entry);
@@ -68,26 +68,26 @@ final class EntryVerifier {
                 from.unverified.add(entry);
             }
         }
-        waiting.add(from);
+        waitingNeighbours.add(from);
         verifyNext(nowNanos);
     }
 
     /** Marks the neighbour as closed. Its queued entries are normally still verified, because they include its own departure. */
     void linkClosed(Neighbour neighbour) {
         neighbour.closed = true;
-        if (waiting.size() > WAITING_MAX) {
-            waiting.remove(neighbour);
+        if (waitingNeighbours.size() > WAITING_NEIGHBOURS_MAX) {
+            waitingNeighbours.remove(neighbour);
         }
     }
 
     /** Starts the next verification, unless one is running. */
     private void verifyNext(long nowNanos) {
-        while (batch.isEmpty() && !waiting.isEmpty()) {
-            Neighbour from = waiting.iterator().next();
-            waiting.remove(from);
+        while (batch.isEmpty() && !waitingNeighbours.isEmpty()) {
+            Neighbour from = waitingNeighbours.iterator().next();
+            waitingNeighbours.remove(from);
             List<Entry> next = new ArrayList<>();
             while (next.size() < BATCH_MAX && !from.unverified.isEmpty()) {
-                Entry entry = from.unverified.remove();
+                Entry entry = from.unverified.removeOldest();
                 if (!couldChangeReplica(entry)) {
                     receiver.merge(nowNanos, entry, from);
                 } else if (entry.seal().isEmpty()) {
@@ -97,9 +97,9 @@ final class EntryVerifier {
                 }
             }
             if (from.unverified.isEmpty()) {
-                receiver.drained(nowNanos, from);
+                receiver.acknowledgeBatches(nowNanos, from);
             } else {
-                waiting.add(from);
+                waitingNeighbours.add(from);
             }
             if (!next.isEmpty()) {
                 batch = List.copyOf(next);
@@ -133,11 +133,11 @@ final class EntryVerifier {
         Entry member = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);
         List<Value> chains = member == null ? List.of() : chainsOf(List.of(member));
         if (!chains.contains(seal.certificates())) {
-            chains = chainsOf(replica.entries.of(entry.owner()));
+            chains = chainsOf(replica.entries.ofOwner(entry.owner()));
         }
         int index = chains.indexOf(seal.certificates());
         if (index >= 0) {
-            return Optional.of(entry.with(seal.with(chains.get(index))));
+            return Optional.of(entry.withSeal(seal.withCertificates(chains.get(index))));
         }
         if (chains.size() >= CHAINS_MAX && !entry.isOfMemberTable()) {
             signatures.rejected(entry.owner(), "its values are signed with more than " + CHAINS_MAX + " certificates");

@@ -17,14 +17,14 @@ final class Floors {
     private static final int PER_OWNER_MAX = 1024;
 
     private static final int TOTAL_MAX = 50_000;
-    private static final Optional<Value> DROPPED = Optional.of(new Value(new byte[0]));
+    private static final Optional<Value> PLACEHOLDER_VALUE = Optional.of(new Value(new byte[0]));
 
     /** By owner, oldest first. One certificate covers all spellings of a name, so all spellings share one limit. */
     private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
 
     private int count;
 
-    private static String ownerOf(Entry entry) {
+    private static String normalizedOwnerOf(Entry entry) {
         return entry.owner().toLowerCase(Locale.ROOT);
     }
 
@@ -32,9 +32,10 @@ final class Floors {
     void add(Entry entry) {
         Entry floor = entry.value().isEmpty()
                 ? entry
-                : new Entry(entry.owner(), entry.table(), entry.life(), entry.number(), 0, DROPPED, entry.seal());
+                : new Entry(
+                        entry.owner(), entry.table(), entry.life(), entry.number(), 0, PLACEHOLDER_VALUE, entry.seal());
         remove(entry);
-        Map<Key, Entry> tables = owners.computeIfAbsent(ownerOf(entry), owner -> new LinkedHashMap<>());
+        Map<Key, Entry> tables = owners.computeIfAbsent(normalizedOwnerOf(entry), owner -> new LinkedHashMap<>());
         tables.put(entry.key(), floor);
         count++;
         if (tables.size() > PER_OWNER_MAX) {
@@ -46,19 +47,19 @@ final class Floors {
 
     /** Drops the floor that has the key of {@code entry}, if there is one. */
     void remove(Entry entry) {
-        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(normalizedOwnerOf(entry));
         if (tables != null && tables.remove(entry.key()) != null) {
             count--;
             if (tables.isEmpty()) {
-                owners.remove(ownerOf(entry));
+                owners.remove(normalizedOwnerOf(entry));
             }
         }
     }
 
     /** The floor that is newer than {@code entry}; null if there is none. */
     @Nullable
-    Entry above(Entry entry) {
-        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+    Entry newerThan(Entry entry) {
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(normalizedOwnerOf(entry));
         Entry floor = tables == null ? null : tables.get(entry.key());
         return floor != null && floor.isNewerThan(entry) ? floor : null;
     }

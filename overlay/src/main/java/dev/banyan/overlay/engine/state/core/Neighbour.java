@@ -8,19 +8,19 @@ final class Neighbour {
     final int link;
     final boolean isParent;
     /** The keys to send, oldest first. A value that changes often is queued once, so it delays no other. */
-    LinkedHashSet<Key> pending = new LinkedHashSet<>();
+    LinkedHashSet<Key> keysToSend = new LinkedHashSet<>();
 
     long pausedUntilNanos;
     /** Sent batches whose {@link StateMessage.Taken} has not arrived. */
-    int unacknowledged;
+    int unacknowledgedBatches;
     /** Whether the bucket digests have been sent in the current round of anti-entropy; see {@link Reconciler}. */
     boolean sentBuckets;
     /** The buckets that were not empty according to those digests. */
-    final BitSet sentNonEmpty = new BitSet();
+    final BitSet bucketsSentAsNonEmpty = new BitSet();
 
     final SealTable sentSeals = new SealTable();
     final SealTable receivedSeals = new SealTable();
-    final Unverified unverified = new Unverified();
+    final UnverifiedEntries unverified = new UnverifiedEntries();
     /** The number of received batches to acknowledge once {@link #unverified} is empty. */
     int acknowledgementsOwed;
     /** Whether the link has closed while its entries may still be waiting for verification. */

@@ -35,7 +35,7 @@ final class OwnEntries {
         if (value.isEmpty() && (before == null || before.value().isEmpty())) {
             return Optional.empty();
         }
-        Entry entry = next(table, writtenMillis, value);
+        Entry entry = newEntry(table, writtenMillis, value);
         if (!entry.isOfMemberTable() && !replica.valueBudget.hasRoomFor(entry, before)) {
             return Optional.of("the group's values use " + replica.entries.valueBytes()
                     + " bytes on this node; the limit is " + replica.valueBudget.limitBytes + " (banyan.state.memory)");
@@ -44,7 +44,7 @@ final class OwnEntries {
         return Optional.empty();
     }
 
-    private Entry next(String table, long writtenMillis, Optional<Value> value) {
+    private Entry newEntry(String table, long writtenMillis, Optional<Value> value) {
         return new Entry(self, table, life, lastNumber + 1, writtenMillis, value);
     }
 
@@ -57,8 +57,8 @@ final class OwnEntries {
     }
 
     void rewriteAll(long nowNanos) {
-        for (Entry entry : replica.entries.of(self)) {
-            write(nowNanos, next(entry.table(), entry.writtenMillis(), entry.value()));
+        for (Entry entry : replica.entries.ofOwner(self)) {
+            write(nowNanos, newEntry(entry.table(), entry.writtenMillis(), entry.value()));
         }
     }
 
@@ -71,7 +71,8 @@ final class OwnEntries {
     /** Whether a presence of this node voids one of its entries, or would void the next one. */
     boolean areVoidedBy(Presence presence) {
         return presence.isVoid()
-                && (presence.life() >= life || replica.entries.of(self).stream().anyMatch(presence::voids));
+                && (presence.life() >= life
+                        || replica.entries.ofOwner(self).stream().anyMatch(presence::voids));
     }
 
     /** Overrides an entry of another incarnation of this node with the current value, or with a tombstone if there is none. */
@@ -86,9 +87,9 @@ final class OwnEntries {
         life = Math.max(life, former.life() + 1);
         lastNumber = Math.max(lastNumber, former.number());
         if (own != null) {
-            write(nowNanos, next(own.table(), own.writtenMillis(), own.value()));
+            write(nowNanos, newEntry(own.table(), own.writtenMillis(), own.value()));
         } else if (former.value().isPresent()) {
-            write(nowNanos, next(former.table(), former.writtenMillis(), Optional.empty()));
+            write(nowNanos, newEntry(former.table(), former.writtenMillis(), Optional.empty()));
         }
     }
 
@@ -97,7 +98,7 @@ final class OwnEntries {
     }
 
     /** Returns the entry, signed if it is this node's and needs a signature. Signing only when sending skips values that are replaced first. */
-    Entry sealed(long nowNanos, Entry entry) {
+    Entry signIfNeeded(long nowNanos, Entry entry) {
         if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
             return entry;
         }
@@ -109,8 +110,8 @@ final class OwnEntries {
         Seal seal = signatures.sign(batch);
         for (Entry signed : batch) {
             unsignedTables.remove(signed.table());
-            replica.replace(nowNanos, signed.with(seal));
+            replica.storeSilently(nowNanos, signed.withSeal(seal));
         }
-        return entry.with(seal);
+        return entry.withSeal(seal);
     }
 }

@@ -25,9 +25,9 @@ final class PendingQueries {
     /** If the total length of the missing members' names exceeds this, a wave addresses all original recipients again. */
     private static final int NAMES_CHARS_MAX = 10_000;
 
-    private static final class Pending {
+    private static final class PendingQuery {
         final StateMessage.Asked question;
-        final long endNanos;
+        final long deadlineNanos;
         final TreeSet<String> missing;
         final TreeSet<String> answered = new TreeSet<>();
         int waves = 1;
@@ -35,29 +35,29 @@ final class PendingQueries {
         long retryNanos;
         boolean waveOver;
 
-        Pending(StateMessage.Asked question, Collection<String> members, long nowNanos) {
+        PendingQuery(StateMessage.Asked question, Collection<String> members, long nowNanos) {
             this.question = question;
-            this.endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(question.atMostMillis());
+            this.deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(question.atMostMillis());
             this.missing = new TreeSet<>(members);
             this.waveStartNanos = nowNanos;
-            this.retryNanos = halfTime(nowNanos);
+            this.retryNanos = halfwayToDeadline(nowNanos);
         }
 
-        long halfTime(long nowNanos) {
-            return nowNanos + (endNanos - nowNanos) / 2;
+        long halfwayToDeadline(long nowNanos) {
+            return nowNanos + (deadlineNanos - nowNanos) / 2;
         }
 
         long nextWakeNanos() {
-            return missing.isEmpty() || endNanos - retryNanos < RETRY_MARGIN_NANOS ? endNanos : retryNanos;
+            return missing.isEmpty() || deadlineNanos - retryNanos < RETRY_MARGIN_NANOS ? deadlineNanos : retryNanos;
         }
 
         boolean isOver(long nowNanos) {
-            return nowNanos >= endNanos || (waveOver && missing.isEmpty());
+            return nowNanos >= deadlineNanos || (waveOver && missing.isEmpty());
         }
     }
 
     private final StateActions actions;
-    private final LinkedHashMap<Long, Pending> open = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, PendingQuery> open = new LinkedHashMap<>();
 
     PendingQueries(StateActions actions) {
         this.actions = actions;
@@ -65,14 +65,14 @@ final class PendingQueries {
 
     /** @param members the members that are expected to respond; others may respond too */
     void begin(long nowNanos, StateMessage.Asked question, Collection<String> members) {
-        open.put(question.id(), new Pending(question, members, nowNanos));
+        open.put(question.id(), new PendingQuery(question, members, nowNanos));
     }
 
     /** Accepts responses. Signed responses are verified first, so that a member whose response was forged is asked again. */
-    void arrived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        Pending query = open.get(id);
+    void responsesReceived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        PendingQuery query = open.get(id);
         if (query != null && query.question.wantsSignatures()) {
-            actions.verifyAnswers(id, answers, waveOver);
+            actions.verifyResponses(id, answers, waveOver);
         } else {
             answers(nowNanos, id, answers, waveOver);
         }
@@ -80,7 +80,7 @@ final class PendingQueries {
 
     /** Records and delivers responses that need no further verification. {@code waveOver} marks the last responses to a wave. */
     void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        Pending query = open.get(id);
+        PendingQuery query = open.get(id);
         if (query == null) {
             return;
         }
@@ -101,40 +101,43 @@ final class PendingQueries {
         report(query, fresh, nowNanos);
     }
 
-    private void report(Pending query, List<StateMessage.Answer> fresh, long nowNanos) {
+    private void report(PendingQuery query, List<StateMessage.Answer> fresh, long nowNanos) {
         boolean over = query.isOver(nowNanos);
         if (over) {
             open.remove(query.question.id());
         }
         if (over || !fresh.isEmpty()) {
-            actions.questionAnswered(query.question.id(), fresh, over);
+            actions.responsesReceived(query.question.id(), fresh, over);
         }
     }
 
     /** Ends the queries that are complete or have timed out, and returns the waves that are due. */
     List<StateMessage.Asked> takeRetries(long nowNanos) {
         List<StateMessage.Asked> again = new ArrayList<>();
-        for (Pending query : List.copyOf(open.values())) {
+        for (PendingQuery query : List.copyOf(open.values())) {
             report(query, List.of(), nowNanos);
             if (!query.isOver(nowNanos) && query.nextWakeNanos() <= nowNanos) {
-                again.add(query.question.again(query.waves++, remainingMillis(query, nowNanos), recipients(query)));
+                again.add(query.question.laterWave(query.waves++, remainingMillis(query, nowNanos), recipients(query)));
                 query.waveStartNanos = nowNanos;
-                query.retryNanos = query.halfTime(nowNanos);
+                query.retryNanos = query.halfwayToDeadline(nowNanos);
             }
         }
         return again;
     }
 
-    private static long remainingMillis(Pending query, long nowNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(query.endNanos - nowNanos);
+    private static long remainingMillis(PendingQuery query, long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(query.deadlineNanos - nowNanos);
     }
 
-    private static List<String> recipients(Pending query) {
+    private static List<String> recipients(PendingQuery query) {
         int chars = query.missing.stream().mapToInt(String::length).sum();
         return chars > NAMES_CHARS_MAX ? query.question.to() : List.copyOf(query.missing);
     }
 
     long nextWakeNanos() {
-        return open.values().stream().mapToLong(Pending::nextWakeNanos).min().orElse(TreeProtocol.NEVER);
+        return open.values().stream()
+                .mapToLong(PendingQuery::nextWakeNanos)
+                .min()
+                .orElse(TreeProtocol.NEVER);
     }
 }

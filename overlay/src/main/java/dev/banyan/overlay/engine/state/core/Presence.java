@@ -39,11 +39,11 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return new Presence(owner, stamp, root, gone, millis, life, isVoid);
     }
 
-    Presence over() {
+    Presence afterGrace() {
         return new Presence(owner, stamp, root, gone, 0, life, true);
     }
 
     long digest() {
-        return Digest.of(owner, Key.PRESENCE, stamp, root);
+        return Digest.of(owner, Key.PRESENCE_TABLE, stamp, root);
     }
 }

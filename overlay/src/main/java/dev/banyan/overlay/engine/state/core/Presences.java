@@ -20,7 +20,7 @@ final class Presences {
     /** The presences of forgotten owners are kept, so that a member that was partitioned cannot restore their entries. */
     private static final int FORGOTTEN_MAX = 10_000;
 
-    private static final long FORGOTTEN_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long FORGOTTEN_RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
     /** Owners that are forgotten within this time of each other share one {@link Period}. */
     private static final long FORGOTTEN_TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A presence is forwarded unchanged if no more than this much of its grace time has elapsed here. */
@@ -84,13 +84,13 @@ final class Presences {
 
         Presence get(int index) {
             Presence presence = presences[index];
-            return isForgotten(index) && !presence.isVoid() ? presence.over() : presence;
+            return isForgotten(index) && !presence.isVoid() ? presence.afterGrace() : presence;
         }
     }
 
     private final @Nullable Bucket[] buckets = new Bucket[Entries.BUCKETS];
     /** By end time. */
-    private final TreeMap<Long, Period> graces = new TreeMap<>();
+    private final TreeMap<Long, Period> gracePeriods = new TreeMap<>();
     /** Oldest first. */
     private final ArrayDeque<Period> forgotten = new ArrayDeque<>();
 
@@ -111,7 +111,7 @@ final class Presences {
 
     /** Returns the owner's presence with the grace time that remains now; null if the owner has no presence. */
     @Nullable
-    Presence toSend(String owner, long nowNanos) {
+    Presence getWithRemainingGrace(String owner, long nowNanos) {
         Bucket bucket = buckets[Entries.bucketOf(owner)];
         int index = bucket == null ? -1 : bucket.indexOf(owner);
         if (bucket == null || index < 0) {
@@ -128,7 +128,7 @@ final class Presences {
                 : presence.withGrace(restMillis);
     }
 
-    void forEachCompared(int bucketIndex, Consumer<Presence> visitor) {
+    void forEachUnforgotten(int bucketIndex, Consumer<Presence> visitor) {
         Bucket bucket = buckets[bucketIndex];
         for (int i = 0; bucket != null && i < bucket.size; i++) {
             if (!bucket.isForgotten(i)) {
@@ -157,7 +157,7 @@ final class Presences {
             forget(bucket, index, nowNanos);
         } else if (presence.gone()) {
             long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(presence.graceMillis());
-            Period grace = graces.computeIfAbsent(endNanos, end -> new Period(end, false));
+            Period grace = gracePeriods.computeIfAbsent(endNanos, end -> new Period(end, false));
             grace.presences.add(presence);
             bucket.periods[index] = grace;
         }
@@ -165,8 +165,8 @@ final class Presences {
 
     private void forget(Bucket bucket, int index, long nowNanos) {
         Period period = forgotten.peekLast();
-        if (period == null || nowNanos + FORGOTTEN_NANOS - period.endNanos > FORGOTTEN_TOGETHER_NANOS) {
-            period = new Period(nowNanos + FORGOTTEN_NANOS, true);
+        if (period == null || nowNanos + FORGOTTEN_RETENTION_NANOS - period.endNanos > FORGOTTEN_TOGETHER_NANOS) {
+            period = new Period(nowNanos + FORGOTTEN_RETENTION_NANOS, true);
             forgotten.add(period);
         }
         period.presences.add(bucket.presences[index]);
@@ -196,16 +196,16 @@ final class Presences {
     Presence pollExpired(long nowNanos) {
         dropForgotten(nowNanos);
         while (nextWakeNanos() <= nowNanos) {
-            Map.Entry<Long, Period> first = graces.firstEntry();
+            Map.Entry<Long, Period> first = gracePeriods.firstEntry();
             Period grace = first.getValue();
             String owner = grace.presences.remove().owner();
             if (grace.presences.isEmpty()) {
-                graces.remove(first.getKey());
+                gracePeriods.remove(first.getKey());
             }
             Bucket bucket = buckets[Entries.bucketOf(owner)];
             int index = bucket == null ? -1 : bucket.indexOf(owner);
             if (bucket != null && index >= 0 && grace.equals(bucket.periods[index])) {
-                Presence over = bucket.presences[index].over();
+                Presence over = bucket.presences[index].afterGrace();
                 forget(bucket, index, nowNanos);
                 return over;
             }
@@ -214,6 +214,6 @@ final class Presences {
     }
 
     long nextWakeNanos() {
-        return graces.isEmpty() ? TreeProtocol.NEVER : graces.firstKey();
+        return gracePeriods.isEmpty() ? TreeProtocol.NEVER : gracePeriods.firstKey();
     }
 }

@@ -16,37 +16,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryRouter {
     /** The maximum number of open waves. Further waves get an empty response from this member. */
-    private static final int OPEN_MAX = 1000;
+    private static final int OPEN_WAVES_MAX = 1000;
     /** The number of recent queries for which this member keeps its response. */
     private static final int SEEN_MAX = 1000;
     /** The number of ended queries that are remembered, to recognise a copy that a lossy link has delayed. */
     private static final int ENDED_MAX = 4096;
     /** This member's response is kept for this long after its query has ended. */
-    private static final long LATE_NANOS = 10_000_000_000L;
+    private static final long RESPONSE_RETENTION_NANOS = 10_000_000_000L;
     /** Responses are forwarded in batches, at most this often. */
-    private static final long GATHER_NANOS = 20_000_000L;
+    private static final long FORWARD_INTERVAL_NANOS = 20_000_000L;
     /**
      * Subtracted from the timeout at each hop, only to bound the path of a query in a cycle. Responses are forwarded as they arrive, so a relay
      * need not time out before the querying member does.
      */
     private static final long HOP_MILLIS = 1;
 
-    private record Wave(long id, int number) {}
+    private record WaveId(long id, int number) {}
 
     private static final class OpenWave {
-        final Wave wave;
+        final WaveId wave;
         /** The neighbour from which the wave came; null if this node is the asker. */
         final @Nullable Neighbour upstream;
 
         final long endNanos;
         /** The links whose last response has not arrived. */
-        final TreeSet<Integer> waiting = new TreeSet<>();
+        final TreeSet<Integer> awaitedLinks = new TreeSet<>();
 
         final List<StateMessage.Answer> gathered = new ArrayList<>();
-        boolean waitsForHost;
-        long nextNanos;
+        boolean awaitsOwnResponse;
+        long nextForwardNanos;
 
-        OpenWave(Wave wave, @Nullable Neighbour upstream, long endNanos) {
+        OpenWave(WaveId wave, @Nullable Neighbour upstream, long endNanos) {
             this.wave = wave;
             this.upstream = upstream;
             this.endNanos = endNanos;
@@ -57,7 +57,7 @@ public final class QueryRouter {
     private static final class SeenQuery {
         final long endNanos;
         int lastWave = -1;
-        boolean askedHost;
+        boolean ownResponseRequested;
         /** This member's response; null until the local responder has finished. */
         StateMessage.@Nullable Answer answer;
 
@@ -71,7 +71,7 @@ public final class QueryRouter {
     private final int messageBytes;
     private final StateActions actions;
     private final PendingQueries ownQueries;
-    private final LinkedHashMap<Wave, OpenWave> open = new LinkedHashMap<>();
+    private final LinkedHashMap<WaveId, OpenWave> openWaves = new LinkedHashMap<>();
     /** By query ID. Also detects a wave that arrives twice, because a tree can have a transient cycle. */
     private final LinkedHashMap<Long, SeenQuery> seen = new LinkedHashMap<>();
 
@@ -86,7 +86,7 @@ public final class QueryRouter {
     }
 
     /**
-     * Sends a query to all members, including this one; {@link StateActions#questionAnswered} delivers the responses.
+     * Sends a query to all members, including this one; {@link StateActions#responsesReceived} delivers the responses.
      *
      * @param members the names of the members whose responses end the query before its timeout
      */
@@ -97,26 +97,26 @@ public final class QueryRouter {
 
     /** @param upstream null if this node asks */
     void route(long nowNanos, StateMessage.Asked question, @Nullable Neighbour upstream) {
-        Wave wave = new Wave(question.id(), question.wave());
+        WaveId wave = new WaveId(question.id(), question.wave());
         long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, question.atMostMillis()));
         SeenQuery known = seen(question.id(), nowNanos, endNanos);
-        if (known == null || question.wave() <= known.lastWave || open.size() >= OPEN_MAX) {
+        if (known == null || question.wave() <= known.lastWave || openWaves.size() >= OPEN_WAVES_MAX) {
             forward(nowNanos, wave, upstream, List.of(), true);
             return;
         }
         known.lastWave = question.wave();
         OpenWave state = new OpenWave(wave, upstream, endNanos);
-        open.put(wave, state);
+        openWaves.put(wave, state);
         long left = question.atMostMillis() - HOP_MILLIS;
-        boolean toRoot = question.topic().startsWith(StateMessage.Asked.TO_ROOT);
+        boolean toRoot = question.topic().startsWith(StateMessage.Asked.TO_ROOT_PREFIX);
         for (Neighbour neighbour : neighbours) {
             if (neighbour != upstream && left > 0 && (neighbour.isParent || !toRoot)) {
-                state.waiting.add(neighbour.link);
-                actions.send(neighbour.link, question.within(left));
+                state.awaitedLinks.add(neighbour.link);
+                actions.send(neighbour.link, question.withTimeout(left));
             }
         }
         if (question.to().isEmpty() || question.to().contains(self)) {
-            askHost(state, known, question);
+            requestOwnResponse(state, known, question);
         }
         forwardIfDue(state, nowNanos);
     }
@@ -124,7 +124,7 @@ public final class QueryRouter {
     /** Returns the state of a query, creating it if necessary; null if the query has ended. Also evicts old queries. */
     private @Nullable SeenQuery seen(long id, long nowNanos, long endNanos) {
         seen.entrySet().removeIf(former -> {
-            boolean isOver = nowNanos - former.getValue().endNanos > LATE_NANOS;
+            boolean isOver = nowNanos - former.getValue().endNanos > RESPONSE_RETENTION_NANOS;
             if (isOver) {
                 rememberEnded(former.getKey());
             }
@@ -149,29 +149,29 @@ public final class QueryRouter {
         }
     }
 
-    private void askHost(OpenWave state, SeenQuery known, StateMessage.Asked question) {
+    private void requestOwnResponse(OpenWave state, SeenQuery known, StateMessage.Asked question) {
         if (known.answer != null) {
             state.gathered.add(known.answer);
             return;
         }
-        state.waitsForHost = true;
-        if (!known.askedHost) {
-            known.askedHost = true;
-            actions.questionAsked(question);
+        state.awaitsOwnResponse = true;
+        if (!known.ownResponseRequested) {
+            known.ownResponseRequested = true;
+            actions.queryReceived(question);
         }
     }
 
-    /** Accepts this node's response to {@link StateActions#questionAsked}: a value, a failure, or neither if there is no responder. */
-    public void answered(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
+    /** Accepts this node's response to {@link StateActions#queryReceived}: a value, a failure, or neither if there is no responder. */
+    public void submitOwnResponse(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
         SeenQuery known = seen.get(id);
         if (known == null || known.answer != null) {
             return;
         }
         StateMessage.Answer answer = new StateMessage.Answer(self, value, failure);
         known.answer = answer;
-        for (OpenWave state : List.copyOf(open.values())) {
-            if (state.wave.id() == id && state.waitsForHost) {
-                state.waitsForHost = false;
+        for (OpenWave state : List.copyOf(openWaves.values())) {
+            if (state.wave.id() == id && state.awaitsOwnResponse) {
+                state.awaitsOwnResponse = false;
                 state.gathered.add(answer);
                 forwardIfDue(state, nowNanos);
             }
@@ -179,56 +179,56 @@ public final class QueryRouter {
     }
 
     void responsesReceived(long nowNanos, int link, StateMessage.Answers message) {
-        OpenWave state = open.get(new Wave(message.id(), message.wave()));
-        if (state != null && state.waiting.contains(link)) {
+        OpenWave state = openWaves.get(new WaveId(message.id(), message.wave()));
+        if (state != null && state.awaitedLinks.contains(link)) {
             // This node's own response never arrives over a link, and is accepted unsigned, so drop forgeries of it
             // here.
             message.answers().stream()
                     .filter(answer -> state.upstream != null || !answer.member().equals(self))
                     .forEach(state.gathered::add);
             if (message.last()) {
-                state.waiting.remove(link);
+                state.awaitedLinks.remove(link);
             }
             forwardIfDue(state, nowNanos);
         }
     }
 
-    /** Accepts the result of {@link StateActions#verifyAnswers}: the authentic responses. */
+    /** Accepts the result of {@link StateActions#verifyResponses}: the authentic responses. */
     public void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         ownQueries.answers(nowNanos, id, answers, waveOver);
     }
 
     void linkClosed(long nowNanos, int link) {
-        for (OpenWave state : List.copyOf(open.values())) {
+        for (OpenWave state : List.copyOf(openWaves.values())) {
             if (state.upstream != null && state.upstream.link == link) {
-                open.remove(state.wave);
-            } else if (state.waiting.remove(link)) {
+                openWaves.remove(state.wave);
+            } else if (state.awaitedLinks.remove(link)) {
                 forwardIfDue(state, nowNanos);
             }
         }
     }
 
     void tick(long nowNanos) {
-        List.copyOf(open.values()).forEach(state -> forwardIfDue(state, nowNanos));
+        List.copyOf(openWaves.values()).forEach(state -> forwardIfDue(state, nowNanos));
         ownQueries.takeRetries(nowNanos).forEach(question -> route(nowNanos, question, null));
     }
 
     long nextWakeNanos() {
         long next = ownQueries.nextWakeNanos();
-        for (OpenWave state : open.values()) {
+        for (OpenWave state : openWaves.values()) {
             next = Math.min(
-                    next, state.gathered.isEmpty() ? state.endNanos : Math.min(state.endNanos, state.nextNanos));
+                    next, state.gathered.isEmpty() ? state.endNanos : Math.min(state.endNanos, state.nextForwardNanos));
         }
         return next;
     }
 
     private void forwardIfDue(OpenWave state, long nowNanos) {
-        boolean last = (!state.waitsForHost && state.waiting.isEmpty()) || nowNanos >= state.endNanos;
+        boolean last = (!state.awaitsOwnResponse && state.awaitedLinks.isEmpty()) || nowNanos >= state.endNanos;
         if (last) {
-            open.remove(state.wave);
+            openWaves.remove(state.wave);
         }
-        if (last || (!state.gathered.isEmpty() && nowNanos >= state.nextNanos)) {
-            state.nextNanos = nowNanos + GATHER_NANOS;
+        if (last || (!state.gathered.isEmpty() && nowNanos >= state.nextForwardNanos)) {
+            state.nextForwardNanos = nowNanos + FORWARD_INTERVAL_NANOS;
             List<StateMessage.Answer> gathered = List.copyOf(state.gathered);
             state.gathered.clear();
             forward(nowNanos, state.wave, state.upstream, gathered, last);
@@ -236,9 +236,13 @@ public final class QueryRouter {
     }
 
     private void forward(
-            long nowNanos, Wave wave, @Nullable Neighbour upstream, List<StateMessage.Answer> gathered, boolean last) {
+            long nowNanos,
+            WaveId wave,
+            @Nullable Neighbour upstream,
+            List<StateMessage.Answer> gathered,
+            boolean last) {
         if (upstream == null) {
-            ownQueries.arrived(nowNanos, wave.id(), gathered, last);
+            ownQueries.responsesReceived(nowNanos, wave.id(), gathered, last);
             return;
         }
         List<StateMessage.Answer> batch = new ArrayList<>();

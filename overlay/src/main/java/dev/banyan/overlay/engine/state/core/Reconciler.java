@@ -36,7 +36,7 @@ final class Reconciler {
     }
 
     /** Schedules a comparison with all neighbours, to fetch dropped entries. A neighbour resends an entry only if it changes. */
-    void compareSoon(long nowNanos) {
+    void scheduleComparison(long nowNanos) {
         dueNanos = Math.min(dueNanos, nowNanos + DELAY_INTERVALS * updates.intervalNanos());
     }
 
@@ -49,11 +49,11 @@ final class Reconciler {
                 || replica.memberBudget.takeRetry(nowNanos)
                 || nowNanos >= dueNanos) {
             dueNanos = TreeProtocol.NEVER;
-            neighbours.forEach(this::compare);
+            neighbours.forEach(this::startComparison);
         }
     }
 
-    void compare(Neighbour neighbour) {
+    void startComparison(Neighbour neighbour) {
         neighbour.sentBuckets = false;
         long digest = replica.entries.digest();
         if (digest != 0) {
@@ -74,7 +74,7 @@ final class Reconciler {
             List<Long> digests = new ArrayList<>(Entries.BUCKETS);
             for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
                 digests.add(replica.entries.digest(bucket));
-                neighbour.sentNonEmpty.set(bucket, replica.entries.digest(bucket) != 0);
+                neighbour.bucketsSentAsNonEmpty.set(bucket, replica.entries.digest(bucket) != 0);
             }
             actions.send(neighbour.link, new StateMessage.Buckets(digests));
         }
@@ -88,8 +88,8 @@ final class Reconciler {
                 continue;
             }
             if (theirs == 0) {
-                sender.pending.addAll(versions(bucket).keySet());
-            } else if (sender.isParent && sender.sentNonEmpty.get(bucket)) {
+                sender.keysToSend.addAll(versions(bucket).keySet());
+            } else if (sender.isParent && sender.bucketsSentAsNonEmpty.get(bucket)) {
                 sendVersions(sender, bucket);
             }
         }
@@ -100,7 +100,7 @@ final class Reconciler {
         SortedMap<Key, StateMessage.Version> held = versions(bucket);
         List<StateMessage.Version> listed = List.copyOf(held.values());
         if (held.keySet().stream().mapToInt(Key::wireBytes).sum() > batchBytes) {
-            parent.pending.addAll(held.keySet());
+            parent.keysToSend.addAll(held.keySet());
             listed = List.of();
         }
         actions.send(parent.link, new StateMessage.Versions(bucket, listed));
@@ -114,10 +114,10 @@ final class Reconciler {
             if (own == null || theirs.isNewerThan(own)) {
                 wanted.add(theirs.key());
             } else if (own.isNewerThan(theirs)) {
-                sender.pending.add(theirs.key());
+                sender.keysToSend.add(theirs.key());
             }
         }
-        sender.pending.addAll(ours.keySet());
+        sender.keysToSend.addAll(ours.keySet());
         // The keys arrived in one message, so they fit into one.
         if (!wanted.isEmpty()) {
             actions.send(sender.link, new StateMessage.Wanted(wanted));
@@ -130,7 +130,7 @@ final class Reconciler {
                     ? replica.presences.get(key.owner()) != null
                     : replica.entries.get(key.owner(), key.table()) != null;
             if (isHeld) {
-                sender.pending.add(key);
+                sender.keysToSend.add(key);
             }
         }
     }
@@ -140,7 +140,7 @@ final class Reconciler {
         replica.entries.forEach(
                 bucket,
                 entry -> held.put(entry.key(), new StateMessage.Version(entry.key(), entry.life(), entry.number())));
-        replica.presences.forEachCompared(bucket, presence -> {
+        replica.presences.forEachUnforgotten(bucket, presence -> {
             Key key = Key.presence(presence.owner());
             held.put(key, new StateMessage.Version(key, presence.stamp(), presence.root()));
         });

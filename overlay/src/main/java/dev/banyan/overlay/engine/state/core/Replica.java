@@ -19,32 +19,32 @@ final class Replica {
     /** Empty on a node without certificates. */
     final Floors floors = new Floors();
 
-    final Budget valueBudget;
-    final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
+    final EntryBudget valueBudget;
+    final EntryBudget memberBudget = new EntryBudget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
 
     private final Tombstones tombstones = new Tombstones();
     private final String self;
-    private final boolean signs;
+    private final boolean hasCertificates;
     private final StateActions actions;
     private final MemberTableListener memberTable;
     private final Collection<Neighbour> neighbours;
-    private final RootWatch watch;
+    private final DepartureDetector detector;
 
     Replica(
             String self,
             long valueBytesMax,
-            boolean signs,
+            boolean hasCertificates,
             StateActions actions,
             MemberTableListener memberTable,
             Collection<Neighbour> neighbours,
-            RootWatch watch) {
+            DepartureDetector detector) {
         this.self = self;
-        this.valueBudget = new Budget(valueBytesMax, entries::valueBytes);
-        this.signs = signs;
+        this.valueBudget = new EntryBudget(valueBytesMax, entries::valueBytes);
+        this.hasCertificates = hasCertificates;
         this.actions = actions;
         this.memberTable = memberTable;
         this.neighbours = neighbours;
-        this.watch = watch;
+        this.detector = detector;
     }
 
     /** False if the root has announced the departure of the life in which the entry was written. */
@@ -60,20 +60,20 @@ final class Replica {
 
     /** Stores an entry regardless of the budgets, and queues it for all neighbours except {@code from}. */
     void store(long nowNanos, Entry entry, @Nullable Neighbour from) {
-        replace(nowNanos, entry);
+        storeSilently(nowNanos, entry);
         discarded.remove(entry);
         floors.remove(entry);
         trimDiscarded(nowNanos);
-        queue(entry.key(), from);
-        report(entry);
+        queueForNeighbours(entry.key(), from);
+        reportChange(entry);
         if (isAlive(entry)) {
-            watch.expect(entry.owner(), nowNanos);
+            detector.startTimerIfMissing(entry.owner(), nowNanos);
         }
     }
 
     /** Stores an entry if its budget has room. Otherwise drops the older version {@code known}: no value is better than a stale one. */
     void storeIfRoom(long nowNanos, Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
-        Budget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
+        EntryBudget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
         if (budget.hasRoomFor(entry, known)) {
             store(nowNanos, entry, from);
             return;
@@ -81,12 +81,12 @@ final class Replica {
         if (known != null) {
             forget(nowNanos, known);
         }
-        budget.refused(entry);
+        budget.recordRefusal(entry);
         actions.valueRefused(entry);
     }
 
     /** Stores an entry without notifying the host or the neighbours. */
-    void replace(long nowNanos, Entry entry) {
+    void storeSilently(long nowNanos, Entry entry) {
         entries.put(entry);
         if (entry.value().isEmpty()) {
             tombstones.add(entry, nowNanos);
@@ -103,20 +103,20 @@ final class Replica {
         if (!presence.isForgotten()) {
             entries.toggleDigest(presence);
         }
-        queue(Key.presence(presence.owner()), from);
+        queueForNeighbours(Key.presence(presence.owner()), from);
         forgetVoid(nowNanos, presence);
-        entries.of(presence.owner()).forEach(this::report);
+        entries.ofOwner(presence.owner()).forEach(this::reportChange);
     }
 
-    private void queue(Key key, @Nullable Neighbour from) {
+    private void queueForNeighbours(Key key, @Nullable Neighbour from) {
         for (Neighbour neighbour : neighbours) {
             if (neighbour != from) {
-                neighbour.pending.add(key);
+                neighbour.keysToSend.add(key);
             }
         }
     }
 
-    private void report(Entry entry) {
+    private void reportChange(Entry entry) {
         boolean alive = isAlive(entry);
         actions.valueChanged(entry, alive);
         if (entry.isOfMemberTable()) {
@@ -126,13 +126,15 @@ final class Replica {
 
     private void forgetVoid(long nowNanos, Presence presence) {
         if (presence.isVoid() && !presence.owner().equals(self)) {
-            entries.of(presence.owner()).stream().filter(presence::voids).forEach(entry -> forget(nowNanos, entry));
+            entries.ofOwner(presence.owner()).stream()
+                    .filter(presence::voids)
+                    .forEach(entry -> forget(nowNanos, entry));
         }
     }
 
     private void forget(long nowNanos, Entry entry) {
         entries.remove(entry);
-        if (signs) {
+        if (hasCertificates) {
             floors.add(entry);
         }
         actions.valueForgotten(entry);
@@ -160,7 +162,7 @@ final class Replica {
                 entries.remove(old);
                 if (old.owner().equals(self)) {
                     ownTombstoneExpired.accept(old);
-                } else if (signs) {
+                } else if (hasCertificates) {
                     floors.add(old);
                 }
             }

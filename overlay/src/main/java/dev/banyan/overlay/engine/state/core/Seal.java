@@ -22,7 +22,7 @@ public record Seal(Value certificates, Value digests, Value signature) {
         return certificates.bytes().length + digests.bytes().length + signature.bytes().length;
     }
 
-    Seal with(Value otherCertificates) {
+    Seal withCertificates(Value otherCertificates) {
         return new Seal(otherCertificates, digests, signature);
     }
 }

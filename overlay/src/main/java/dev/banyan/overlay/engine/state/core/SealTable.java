@@ -35,7 +35,7 @@ final class SealTable {
         if (last == null || !last.certificates().equals(seal.certificates())) {
             return entry;
         }
-        return entry.with(last.equals(seal) ? REPEATED : seal.with(OMITTED));
+        return entry.withSeal(last.equals(seal) ? REPEATED : seal.withCertificates(OMITTED));
     }
 
     /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, and fails verification. */
@@ -47,9 +47,9 @@ final class SealTable {
         int slot = slotOf(entry);
         Seal last = slots[slot];
         if (last != null && seal.certificates().equals(OMITTED)) {
-            seal = seal.equals(REPEATED) ? last : seal.with(last.certificates());
+            seal = seal.equals(REPEATED) ? last : seal.withCertificates(last.certificates());
         }
         slots[slot] = seal;
-        return entry.with(seal);
+        return entry.withSeal(seal);
     }
 }

@@ -22,15 +22,15 @@ public interface StateActions {
     /** The memory limit has excluded an entry of another member. */
     void valueRefused(Entry entry);
 
-    /** A query for this node has arrived; called once per query. {@link QueryRouter#answered} follows at any time. */
-    void questionAsked(StateMessage.Asked question);
+    /** A query for this node has arrived; called once per query. {@link QueryRouter#submitOwnResponse} follows at any time. */
+    void queryReceived(StateMessage.Asked question);
 
     /**
      * Responses have arrived for a query of this node that {@linkplain StateMessage.Asked#wantsSignatures wants signatures}. They count only once the
      * host has passed them to {@link QueryRouter#verified}, in the same order.
      */
-    default void verifyAnswers(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
+    default void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
     /** Delivers responses to a query of this node, at most one per member. {@code last} marks the end of the query. */
-    void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last);
+    void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last);
 }

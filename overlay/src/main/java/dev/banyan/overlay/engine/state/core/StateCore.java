@@ -20,7 +20,7 @@ public final class StateCore {
     public static final String MEMBER_TABLE = "banyan.members";
 
     private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
-    private final RootWatch watch = new RootWatch();
+    private final DepartureDetector detector = new DepartureDetector();
     private final Replica replica;
     private final OwnEntries own;
     private final UpdateSender sender;
@@ -36,19 +36,19 @@ public final class StateCore {
         Collection<Neighbour> all = neighbours.values();
         // Half of the limit, because the sizes of keys are estimates.
         int batchBytes = settings.messageBytesMax() / 2;
-        this.replica = new Replica(name, settings.totalBytesMax(), signs, actions, memberTable, all, watch);
+        this.replica = new Replica(name, settings.totalBytesMax(), signs, actions, memberTable, all, detector);
         this.own = new OwnEntries(self, replica, memberTable, signatures);
         this.sender = new UpdateSender(replica, own, all, batchBytes, actions);
         this.reconciler = new Reconciler(replica, sender, all, batchBytes, actions);
-        this.departures = new Departures(self, settings.grace().toMillis(), signs, replica, own, reconciler, watch);
+        this.departures = new Departures(self, settings.grace().toMillis(), signs, replica, own, reconciler, detector);
         this.receiver = new UpdateReceiver(name, replica, own, departures, reconciler, actions, signatures);
         this.queries = new QueryRouter(name, all, batchBytes, actions);
     }
 
     /** Sets whether this node is short of CPU time. */
-    public void starved(boolean starved) {
-        sender.starved(starved);
-        watch.starved(starved);
+    public void cpuStarved(boolean starved) {
+        sender.cpuStarved(starved);
+        detector.cpuStarved(starved);
     }
 
     /** Returns the router, through which the host sends this node's queries and responses. */
@@ -105,7 +105,7 @@ public final class StateCore {
     }
 
     List<Entry> entriesOf(String owner) {
-        return replica.entries.of(owner);
+        return replica.entries.ofOwner(owner);
     }
 
     /**
@@ -137,14 +137,14 @@ public final class StateCore {
     public void trustChanged(long now, Set<Author> distrusted) {
         boolean hasRejected = receiver.verifier != null && receiver.verifier.takeRejection();
         if (replica.distrust(now, distrusted) || hasRejected) {
-            reconciler.compareSoon(now);
+            reconciler.scheduleComparison(now);
         }
     }
 
     public void linkOpened(long now, int link, boolean isParent) {
         Neighbour neighbour = new Neighbour(link, isParent, now);
         neighbours.put(link, neighbour);
-        reconciler.compare(neighbour);
+        reconciler.startComparison(neighbour);
     }
 
     public void linkClosed(long now, int link) {
@@ -161,7 +161,7 @@ public final class StateCore {
             departures.becameRoot(now, members);
             sender.flush(now);
         } else {
-            watch.end();
+            detector.ceasedToBeRoot();
         }
     }
 
@@ -197,7 +197,7 @@ public final class StateCore {
         departures.refuteIfDue(now);
         reconciler.tick(now);
         replica.trimDiscarded(now);
-        departures.announceDue(now);
+        departures.announceDueDepartures(now);
         queries.tick(now);
         sender.flush(now);
     }

@@ -98,13 +98,13 @@ public sealed interface StateMessage {
     record Asked(long id, int wave, String topic, Value question, long atMostMillis, List<String> to)
             implements StateMessage {
         /** A query whose topic starts with this travels only towards the root. */
-        public static final String TO_ROOT = "banyan.root.";
+        public static final String TO_ROOT_PREFIX = "banyan.root.";
 
         /** A query requests signed responses by numbering its waves from this value instead of 0. */
         private static final int FIRST_SIGNED_WAVE = 1 << 15;
 
         public Asked {
-            Entry.requireTable(topic);
+            Entry.requireValidTableName(topic);
             to = List.copyOf(to);
         }
 
@@ -123,11 +123,11 @@ public sealed interface StateMessage {
             return wave >= FIRST_SIGNED_WAVE;
         }
 
-        Asked within(long millis) {
+        Asked withTimeout(long millis) {
             return new Asked(id, wave, topic, question, millis, to);
         }
 
-        Asked again(int wavesLater, long millis, List<String> missing) {
+        Asked laterWave(int wavesLater, long millis, List<String> missing) {
             return new Asked(id, wave + wavesLater, topic, question, millis, missing);
         }
 

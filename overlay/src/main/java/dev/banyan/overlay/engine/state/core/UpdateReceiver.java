@@ -36,14 +36,14 @@ final class UpdateReceiver {
         sender.acknowledgementsOwed += message.more() ? 1 : 0;
         if (verifier == null) {
             message.entries().forEach(entry -> merge(nowNanos, entry, sender));
-            drained(nowNanos, sender);
+            acknowledgeBatches(nowNanos, sender);
         } else {
             verifier.received(nowNanos, message.entries(), sender);
         }
     }
 
     /** Acknowledges the neighbour's batches once none of its entries is queued, and schedules anti-entropy if any were dropped. */
-    void drained(long nowNanos, Neighbour neighbour) {
+    void acknowledgeBatches(long nowNanos, Neighbour neighbour) {
         if (neighbour.closed) {
             return;
         }
@@ -51,12 +51,13 @@ final class UpdateReceiver {
             actions.send(neighbour.link, new StateMessage.Taken());
         }
         if (neighbour.unverified.takeOverflow()) {
-            reconciler.compareSoon(nowNanos);
+            reconciler.scheduleComparison(nowNanos);
         }
     }
 
     private void merge(long nowNanos, Presence sent, Neighbour from) {
-        Presence presence = verifier == null ? sent : verifier.screen(sent).orElse(null);
+        Presence presence =
+                verifier == null ? sent : verifier.validateAndCanonicalize(sent).orElse(null);
         if (presence == null) {
             return;
         }
@@ -65,7 +66,7 @@ final class UpdateReceiver {
             departures.apply(nowNanos, presence, presence.equals(sent) ? from : null);
         } else if (known.isForgotten() && known.isNewerThan(sent)) {
             // Anti-entropy omits forgotten owners, so the sender would otherwise never get the newer presence.
-            from.pending.add(Key.presence(presence.owner()));
+            from.keysToSend.add(Key.presence(presence.owner()));
         }
     }
 
@@ -73,18 +74,18 @@ final class UpdateReceiver {
     void merge(long nowNanos, Entry entry, Neighbour from) {
         Entry known = replica.entries.get(entry.owner(), entry.table());
         if (known != null && known.isSignedFormOf(entry)) {
-            from.pending.add(known.key());
+            from.keysToSend.add(known.key());
         } else if (entry.owner().equals(self)) {
             own.supersede(nowNanos, entry);
         } else if (replica.isVoid(entry)) {
             // The sender has missed the departure. The presence makes it forget the entry or, as its owner, rewrite it.
-            from.pending.add(Key.presence(entry.owner()));
+            from.keysToSend.add(Key.presence(entry.owner()));
         } else if (known == null) {
             mergeUnknown(nowNanos, entry, from);
         } else if (entry.isNewerThan(known)) {
             replica.storeIfRoom(nowNanos, entry, known, from);
         } else if (known.isNewerThan(entry)) {
-            from.pending.add(known.key());
+            from.keysToSend.add(known.key());
         }
     }
 
@@ -94,14 +95,14 @@ final class UpdateReceiver {
             return;
         }
         Entry restored = replica.discarded.newerThan(entry);
-        Entry floor = replica.floors.above(entry);
+        Entry floor = replica.floors.newerThan(entry);
         if (restored != null) {
             replica.storeIfRoom(nowNanos, restored, null, null);
         } else if (floor == null) {
             replica.storeIfRoom(nowNanos, entry, null, from);
         } else if (floor.value().isEmpty()) {
             replica.storeIfRoom(nowNanos, floor, null, null);
-        } else if (replica.entries.of(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
+        } else if (replica.entries.ofOwner(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
             // Voiding makes the sender drop its copy. An owner whose clock was set back then rewrites the entry in a
             // higher life.
             departures.announceVoid(nowNanos, floor);

@@ -22,7 +22,7 @@ final class UpdateSender {
     private final Collection<Neighbour> neighbours;
     private final int batchBytes;
     private final StateActions actions;
-    private boolean starved;
+    private boolean cpuStarved;
 
     UpdateSender(
             Replica replica, OwnEntries own, Collection<Neighbour> neighbours, int batchBytes, StateActions actions) {
@@ -33,33 +33,33 @@ final class UpdateSender {
         this.actions = actions;
     }
 
-    void starved(boolean nowStarved) {
-        starved = nowStarved;
+    void cpuStarved(boolean nowStarved) {
+        cpuStarved = nowStarved;
     }
 
     long intervalNanos() {
-        return starved ? STARVED_INTERVAL_NANOS : INTERVAL_NANOS;
+        return cpuStarved ? STARVED_INTERVAL_NANOS : INTERVAL_NANOS;
     }
 
     void acknowledged(Neighbour neighbour) {
-        neighbour.unacknowledged = Math.max(0, neighbour.unacknowledged - 1);
+        neighbour.unacknowledgedBatches = Math.max(0, neighbour.unacknowledgedBatches - 1);
     }
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
         for (Neighbour neighbour : neighbours) {
-            next = isReady(neighbour) ? Math.min(next, neighbour.pausedUntilNanos) : next;
+            next = canSendBatchTo(neighbour) ? Math.min(next, neighbour.pausedUntilNanos) : next;
         }
         return next;
     }
 
-    private static boolean isReady(Neighbour neighbour) {
-        return !neighbour.pending.isEmpty() && neighbour.unacknowledged < UNACKNOWLEDGED_MAX;
+    private static boolean canSendBatchTo(Neighbour neighbour) {
+        return !neighbour.keysToSend.isEmpty() && neighbour.unacknowledgedBatches < UNACKNOWLEDGED_MAX;
     }
 
     void flush(long nowNanos) {
         for (Neighbour neighbour : neighbours) {
-            while (isReady(neighbour) && neighbour.pausedUntilNanos <= nowNanos) {
+            while (canSendBatchTo(neighbour) && neighbour.pausedUntilNanos <= nowNanos) {
                 sendBatch(nowNanos, neighbour);
             }
         }
@@ -75,12 +75,13 @@ final class UpdateSender {
         List<Presence> presences = new ArrayList<>();
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
-        while (!neighbour.pending.isEmpty() && bytes < batchBytes) {
-            Key key = neighbour.pending.iterator().next();
+        while (!neighbour.keysToSend.isEmpty() && bytes < batchBytes) {
+            Key key = neighbour.keysToSend.iterator().next();
             Entry entry = key.isPresence() ? null : replica.entries.get(key.owner(), key.table());
-            Presence presence = key.isPresence() ? replica.presences.toSend(key.owner(), nowNanos) : null;
+            Presence presence =
+                    key.isPresence() ? replica.presences.getWithRemainingGrace(key.owner(), nowNanos) : null;
             if (entry != null) {
-                entry = own.sealed(nowNanos, entry);
+                entry = own.signIfNeeded(nowNanos, entry);
                 if (bytes > 0 && bytes + entry.bytesWithSeal() > batchBytes) {
                     break;
                 }
@@ -91,15 +92,15 @@ final class UpdateSender {
                 presences.add(presence);
                 bytes += Key.OVERHEAD_BYTES + WireBytes.of(presence.owner());
             }
-            neighbour.pending.remove(key);
+            neighbour.keysToSend.remove(key);
         }
-        boolean more = !neighbour.pending.isEmpty();
+        boolean more = !neighbour.keysToSend.isEmpty();
         if (more) {
-            neighbour.unacknowledged++;
+            neighbour.unacknowledgedBatches++;
         } else {
             neighbour.pausedUntilNanos = nowNanos + intervalNanos();
             // A hash table never shrinks, and this one may have held every key.
-            neighbour.pending = new LinkedHashSet<>();
+            neighbour.keysToSend = new LinkedHashSet<>();
         }
         if (more || !presences.isEmpty() || !entries.isEmpty()) {
             actions.send(neighbour.link, new StateMessage.Changes(presences, entries, more));

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
@@ -23,16 +23,16 @@ public final class BundleContent implements SourceContent {
 
     private final ContentCache store;
     private final Bundle bundle;
-    private final Runnable lost;
+    private final Runnable onLost;
 
     /** The CRC-32C of each block when it was first read, by position. */
     private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
 
-    /** Creates a view that keeps no file open. {@code lost} runs when a part turns out to be unreadable or changed. */
-    public BundleContent(ContentCache store, Bundle bundle, Runnable lost) {
+    /** Creates a view that keeps no file open. {@code onLost} runs when a part turns out to be unreadable or changed. */
+    public BundleContent(ContentCache store, Bundle bundle, Runnable onLost) {
         this.store = store;
         this.bundle = bundle;
-        this.lost = lost;
+        this.onLost = onLost;
     }
 
     /** Returns whether the cache has every part, with the stated length. Updates the parts' times of last use. */
@@ -53,7 +53,7 @@ public final class BundleContent implements SourceContent {
             checksum.update(into.nioBuffer(begin + offset, Math.min(BLOCK_BYTES, length - offset)));
             Long first = checksums.putIfAbsent(position + offset, checksum.getValue());
             if (first != null && first != checksum.getValue()) {
-                lost.run();
+                onLost.run();
                 throw new StoreException(
                         StoreException.Kind.SOURCE_CHANGED, "a cached layer has changed; check the disk");
             }
@@ -68,9 +68,9 @@ public final class BundleContent implements SourceContent {
             if (from < to) {
                 Path file = store.path(part.key());
                 try (FileChannel channel = FileChannel.open(file)) {
-                    Positional.read(channel, from - start, (int) (to - from), into);
+                    PositionalIo.read(channel, from - start, (int) (to - from), into);
                 } catch (IOException e) {
-                    lost.run();
+                    onLost.run();
                     throw StoreException.of("read", file, e);
                 }
             }
@@ -94,7 +94,7 @@ public final class BundleContent implements SourceContent {
     }
 
     @Override
-    public void keep(FileMetadata metadata) {}
+    public void keepAsReceived(FileMetadata metadata) {}
 
     @Override
     public void close() {}

@@ -30,7 +30,7 @@ final class CacheLabels {
     private CacheLabels() {}
 
     static Path of(Path content) {
-        return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
+        return content.resolveSibling("." + ContentCache.entryNameOf(content) + SUFFIX);
     }
 
     static void write(Path content, Label label) throws IOException {
@@ -39,7 +39,7 @@ final class CacheLabels {
             return;
         }
         List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
-        AtomicFile.writeUnsynced(of(content), ContentCache.temporaryFor(content), out -> {
+        AtomicFile.writeUnsynced(of(content), ContentCache.createTemporaryFor(content), out -> {
             for (String line : label.hasDigests() ? lines : lines.subList(0, 2)) {
                 out.write((line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
             }

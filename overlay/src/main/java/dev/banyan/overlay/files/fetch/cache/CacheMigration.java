@@ -1,7 +1,7 @@
 package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
@@ -30,7 +30,7 @@ public final class CacheMigration {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     /** An entity tag with the length of an MD5 or SHA-256 hash, as object stores and model hubs send. */
-    private static final Pattern HASH_TAG = Pattern.compile(" etag \"?(\\p{XDigit}{32}|\\p{XDigit}{64})\"?$");
+    private static final Pattern HASH_ETAG = Pattern.compile(" etag \"?(\\p{XDigit}{32}|\\p{XDigit}{64})\"?$");
 
     private static final int MD5_CHARS = 32;
 
@@ -50,15 +50,15 @@ public final class CacheMigration {
                 continue;
             }
             try {
-                Path whole = file.resolveSibling(ContentCache.nameOf(file));
+                Path whole = file.resolveSibling(ContentCache.entryNameOf(file));
                 if (Files.exists(whole) && !Files.exists(store.path(key))) {
                     CacheLabels.write(
                             store.path(key),
                             new CacheLabels.Label(key, label.get().name(), false));
-                    Replacement.system().move(whole, store.path(key));
+                    AtomicRenamer.system().move(whole, store.path(key));
                 }
                 for (Path other : files) {
-                    if (!other.equals(file) && ContentCache.nameOf(other).equals(ContentCache.nameOf(file))) {
+                    if (!other.equals(file) && ContentCache.entryNameOf(other).equals(ContentCache.entryNameOf(file))) {
                         Files.deleteIfExists(other);
                     }
                 }
@@ -83,14 +83,14 @@ public final class CacheMigration {
             int length;
             while ((length = in.readNBytes(chunk, 0, chunk.length)) > 0) {
                 chunks.add(Digests.ofChunk(Unpooled.wrappedBuffer(chunk, 0, length)));
-                if (key.startsWith(Digests.KEY)) {
+                if (key.startsWith(Digests.KEY_PREFIX)) {
                     whole.update(chunk, 0, length);
                 }
                 bytes += length;
             }
         }
-        if (key.startsWith(Digests.KEY)) {
-            Digests.requireKey(key, whole);
+        if (key.startsWith(Digests.KEY_PREFIX)) {
+            Digests.requireMatchesKey(key, whole);
         }
         DigestFile.write(content, bytes, CHUNK_BYTES, chunks::get);
     }
@@ -101,7 +101,7 @@ public final class CacheMigration {
      * @throws StoreException if the content does not match that digest
      */
     static void requireDigest(Path content, String key) throws IOException {
-        Digests.requireKey(key, hash(content, Sha256.create()));
+        Digests.requireMatchesKey(key, hash(content, Sha256.create()));
     }
 
     /**
@@ -110,8 +110,8 @@ public final class CacheMigration {
      *
      * @throws StoreException if it must be downloaded again
      */
-    static void requireProof(Path content, String key) throws IOException {
-        Matcher tag = HASH_TAG.matcher(key);
+    static void requireMatchingEtag(Path content, String key) throws IOException {
+        Matcher tag = HASH_ETAG.matcher(key);
         if (key.matches("(?s)https?://.*") && !(tag.find() && hasHash(content, tag.group(1)))) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "it was stored without digests, and cannot be verified");

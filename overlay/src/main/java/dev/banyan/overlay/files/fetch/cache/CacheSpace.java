@@ -1,9 +1,9 @@
 package dev.banyan.overlay.files.fetch.cache;
 
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.storage.StorageArea;
 import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.base.storage.StoredItem;
@@ -34,7 +34,7 @@ public final class CacheSpace implements StorageArea {
     /** Disk space for the resume file, the digests and the label, in addition to a fraction of the content's length. */
     private static final long METADATA_BYTES = 64 * 1024;
 
-    private static final int METADATA_SHARE = 256;
+    private static final int METADATA_DIVISOR = 256;
     /** Metadata without content is deleted only at this age, because a running download writes the metadata first. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
@@ -45,7 +45,7 @@ public final class CacheSpace implements StorageArea {
     private static final long SMALL_BYTES = Bundle.BYTES_MAX;
 
     /** How long the free space from a listing is trusted. Commands and other nodes may change the directory. */
-    private static final Duration LISTING_VALID = Duration.ofSeconds(5);
+    private static final Duration LISTING_TTL = Duration.ofSeconds(5);
 
     private static final int PUSHED_KEYS_MAX = 4096;
 
@@ -87,17 +87,17 @@ public final class CacheSpace implements StorageArea {
     }
 
     /** Returns the part of the size limit that is not pinned. Does not block. */
-    public long limitBytes() {
+    public long unpinnedLimitBytes() {
         return Math.max(0, bytesMax - store.pins().bytes());
     }
 
-    /** Whether the length is within the size limit if the key is pinned, or else within {@link #limitBytes}. Does not block. */
-    public boolean accepts(String key, long bytes) {
-        return bytes <= (store.pins().holds(store.path(key)) ? bytesMax : limitBytes());
+    /** Whether the length is within the size limit if the key is pinned, or else within {@link #unpinnedLimitBytes}. Does not block. */
+    public boolean fitsLimit(String key, long bytes) {
+        return bytes <= (store.pins().isPinned(store.path(key)) ? bytesMax : unpinnedLimitBytes());
     }
 
     /** Whether content of this length is within the size limit. */
-    public boolean accepts(long bytes) {
+    public boolean fitsLimit(long bytes) {
         return bytes <= bytesMax;
     }
 
@@ -109,7 +109,7 @@ public final class CacheSpace implements StorageArea {
      */
     public Optional<String> reserve(String key, String name, long bytes) {
         try {
-            store.prepare();
+            store.createDirectory();
         } catch (IOException e) {
             return Optional.of(
                     "the cache directory " + store.directory() + " cannot be created (banyan.origin.directory): " + e);
@@ -118,24 +118,24 @@ public final class CacheSpace implements StorageArea {
             return Optional.of(
                     "the cache directory " + store.directory() + " is not writable (banyan.origin.directory)");
         }
-        if (!accepts(bytes)) {
+        if (!fitsLimit(bytes)) {
             return Optional.of(
                     "its " + bytes + " bytes exceed the cache limit of " + bytesMax + " bytes (banyan.origin.limit)");
         }
-        if (key.startsWith(CacheKeys.PUSHED)) {
+        if (key.startsWith(CacheKeys.PUSHED_PREFIX)) {
             pushedKeys.keySet().removeIf(any -> pushedKeys.size() >= PUSHED_KEYS_MAX);
             pushedKeys.put(CacheKeys.withoutImage(key), key);
         }
-        Optional<String> refusal =
-                reserveWithinLimit(ContentCache.nameOf(store.path(key)), bytes).or(() -> claim(key, name, bytes));
+        Optional<String> refusal = reserveWithinLimit(ContentCache.entryNameOf(store.path(key)), bytes)
+                .or(() -> claim(key, name, bytes));
         refusal.ifPresent(reason -> release(key));
         return refusal;
     }
 
     /** Makes room within the size limit for content that will be hard-linked, and returns whether it fits. Reserves nothing. */
     synchronized boolean makeRoom(String key, long bytes) {
-        String name = ContentCache.nameOf(store.path(key));
-        return accepts(bytes)
+        String name = ContentCache.entryNameOf(store.path(key));
+        return fitsLimit(bytes)
                 && !reservations.containsKey(name)
                 && reserveWithinLimit(name, bytes).isEmpty()
                 && reservations.remove(name) != null;
@@ -144,7 +144,7 @@ public final class CacheSpace implements StorageArea {
     private synchronized Optional<String> reserveWithinLimit(String name, long bytes) {
         if (bytes <= SMALL_BYTES
                 && bytes + METADATA_BYTES <= spareBytes
-                && System.nanoTime() - listedNanos < LISTING_VALID.toNanos()) {
+                && System.nanoTime() - listedNanos < LISTING_TTL.toNanos()) {
             spareBytes -= bytes + METADATA_BYTES;
             reservations.put(name, bytes);
             return Optional.empty();
@@ -153,7 +153,7 @@ public final class CacheSpace implements StorageArea {
         Map<String, Long> reserved = new HashMap<>(reservations);
         reserved.put(name, bytes);
         List<StoredFile> others = contentFiles(reserved).stream()
-                .filter(file -> !reserved.containsKey(ContentCache.nameOf(file.path())))
+                .filter(file -> !reserved.containsKey(ContentCache.entryNameOf(file.path())))
                 .toList();
         long excess = others.stream().mapToLong(StoredFile::bytes).sum()
                 + reserved.values().stream().mapToLong(Long::longValue).sum()
@@ -161,7 +161,7 @@ public final class CacheSpace implements StorageArea {
         List<StoredFile> victims = new ArrayList<>();
         long freed = 0;
         for (StoredFile file : others) {
-            if (freed < excess && !isBusy(file.path())) {
+            if (freed < excess && !isExemptFromEviction(file.path())) {
                 victims.add(file);
                 freed += file.bytes();
             }
@@ -192,17 +192,17 @@ public final class CacheSpace implements StorageArea {
         long writtenBytes = bytes <= SMALL_BYTES
                 ? 0
                 : store.files().stream()
-                        .filter(file -> ContentCache.nameOf(file).equals(ContentCache.nameOf(path)))
+                        .filter(file -> ContentCache.entryNameOf(file).equals(ContentCache.entryNameOf(path)))
                         .mapToLong(file -> file.toFile().length())
                         .max()
                         .orElse(0);
-        long neededBytes = Math.max(0, bytes - writtenBytes) + bytes / METADATA_SHARE + METADATA_BYTES;
+        long neededBytes = Math.max(0, bytes - writtenBytes) + bytes / METADATA_DIVISOR + METADATA_BYTES;
         try {
-            Claim claim = budget.claim(path, name);
+            SpaceClaim claim = budget.claim(path, name);
             if (CacheKeys.isSegment(key)) {
-                claim.require(neededBytes + SPARE_SEGMENTS * bytes);
+                claim.resize(neededBytes + SPARE_SEGMENTS * bytes);
             }
-            claim.require(neededBytes);
+            claim.resize(neededBytes);
             return Optional.empty();
         } catch (NoSpaceException e) {
             return Optional.of((CacheKeys.isSegment(key) ? "no room for " + (1 + SPARE_SEGMENTS) + " segments: " : "")
@@ -215,11 +215,12 @@ public final class CacheSpace implements StorageArea {
         Map<Boolean, List<StoredFile>> byMetadata =
                 store.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));
         List<StoredFile> content = byMetadata.getOrDefault(false, List.of());
-        Set<String> names =
-                content.stream().map(file -> ContentCache.nameOf(file.path())).collect(Collectors.toSet());
+        Set<String> names = content.stream()
+                .map(file -> ContentCache.entryNameOf(file.path()))
+                .collect(Collectors.toSet());
         Instant old = Instant.now().minus(ORPHAN_AGE);
         for (StoredFile file : byMetadata.getOrDefault(true, List.of())) {
-            String name = ContentCache.nameOf(file.path());
+            String name = ContentCache.entryNameOf(file.path());
             if (!names.contains(name)
                     && !reserved.containsKey(name)
                     && file.used().toInstant().isBefore(old)) {
@@ -229,23 +230,23 @@ public final class CacheSpace implements StorageArea {
         return content;
     }
 
-    private boolean isBusy(Path file) {
-        return reservations.containsKey(ContentCache.nameOf(file))
-                || store.pins().holds(file)
+    private boolean isExemptFromEviction(Path file) {
+        return reservations.containsKey(ContentCache.entryNameOf(file))
+                || store.pins().isPinned(file)
                 || users.stream().anyMatch(user -> user.isInUse(file));
     }
 
     private boolean evict(Path file) {
         Optional<CacheLabels.Label> label = CacheLabels.read(file);
-        boolean isGone = !isBusy(file) && store.remove(file);
+        boolean isGone = !isExemptFromEviction(file) && store.remove(file);
         label.filter(known -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
         return isGone;
     }
 
     @Override
     public List<StoredItem> items() {
-        Map<String, List<StoredFile>> entries =
-                store.storedFiles().stream().collect(Collectors.groupingBy(file -> ContentCache.nameOf(file.path())));
+        Map<String, List<StoredFile>> entries = store.storedFiles().stream()
+                .collect(Collectors.groupingBy(file -> ContentCache.entryNameOf(file.path())));
         return entries.values().stream().map(this::item).toList();
     }
 
@@ -260,14 +261,14 @@ public final class CacheSpace implements StorageArea {
                 "",
                 paths,
                 files.get(0).used().toInstant(),
-                isBusy(paths.get(0)) ? Optional.empty() : Optional.of(removal));
+                isExemptFromEviction(paths.get(0)) ? Optional.empty() : Optional.of(removal));
     }
 
     @Override
     public List<Path> withDigest(String hex) {
         return List.of(
-                store.path(Digests.KEY + hex),
-                store.path(pushedKeys.getOrDefault(Digests.KEY + hex, Digests.KEY + hex)));
+                store.path(Digests.KEY_PREFIX + hex),
+                store.path(pushedKeys.getOrDefault(Digests.KEY_PREFIX + hex, Digests.KEY_PREFIX + hex)));
     }
 
     @Override
@@ -280,7 +281,7 @@ public final class CacheSpace implements StorageArea {
 
     /** Ends a reservation; the content then counts with its size on disk. Never blocks. */
     public void release(String key) {
-        reservations.remove(ContentCache.nameOf(store.path(key)));
+        reservations.remove(ContentCache.entryNameOf(store.path(key)));
         budget.release(store.path(key));
     }
 }

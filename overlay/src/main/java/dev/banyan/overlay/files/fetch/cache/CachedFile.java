@@ -17,22 +17,22 @@ public final class CachedFile implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
     private final Path path;
-    private final VerifiedFile verified;
+    private final VerifiedFile verifiedFile;
     private final Consumer<StoreException> evict;
 
     /** Takes ownership of the file. */
-    CachedFile(Path path, VerifiedFile verified, Consumer<StoreException> evict) {
+    CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreException> evict) {
         this.path = path;
-        this.verified = verified;
+        this.verifiedFile = verifiedFile;
         this.evict = evict;
     }
 
-    public VerifiedFile verified() {
-        return verified;
+    public VerifiedFile verifiedFile() {
+        return verifiedFile;
     }
 
     /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns false in that case. */
-    public boolean evictAfter(StoreException failure) {
+    public boolean evictAfterFailure(StoreException failure) {
         if (failure.getCause() instanceof ClosedChannelException) {
             return false;
         }
@@ -47,9 +47,9 @@ public final class CachedFile implements SourceContent, AutoCloseable {
      */
     public void verify() throws StoreException {
         try {
-            verified.forEachChunk(chunk -> {});
+            verifiedFile.forEachChunk(chunk -> {});
         } catch (StoreException e) {
-            evictAfter(e);
+            evictAfterFailure(e);
             throw e;
         }
     }
@@ -57,9 +57,9 @@ public final class CachedFile implements SourceContent, AutoCloseable {
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         try {
-            verified.read(position, length, into);
+            verifiedFile.read(position, length, into);
         } catch (StoreException e) {
-            evictAfter(e);
+            evictAfterFailure(e);
             throw e;
         }
     }
@@ -71,7 +71,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
 
     @Override
     public long sizeBytes() {
-        return verified.sizeBytes();
+        return verifiedFile.sizeBytes();
     }
 
     @Override
@@ -81,12 +81,12 @@ public final class CachedFile implements SourceContent, AutoCloseable {
 
     /** Cache entries have no mode or time to update. */
     @Override
-    public void keep(FileMetadata metadata) {}
+    public void keepAsReceived(FileMetadata metadata) {}
 
     @Override
     public void close() {
         try {
-            verified.close();
+            verifiedFile.close();
         } catch (IOException e) {
             LOG.warn("cannot close {}: {}", path, e.toString());
         }

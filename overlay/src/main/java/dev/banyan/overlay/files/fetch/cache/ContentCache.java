@@ -2,11 +2,11 @@ package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Permissions;
-import dev.banyan.overlay.base.platform.Replacement;
-import dev.banyan.overlay.base.storage.Claim;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
@@ -53,7 +53,7 @@ public final class ContentCache {
     private static final int PATHS_REMEMBERED = 512;
 
     /** The file and length of a complete entry. */
-    public record Kept(Path path, long bytes) {}
+    public record CompleteEntry(Path path, long bytes) {}
 
     /**
      * A cache file that holds content rather than metadata.
@@ -64,7 +64,7 @@ public final class ContentCache {
      */
     public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
 
-    public enum Check {
+    public enum Integrity {
         /** The content matches its digests. */
         RIGHT,
         /** It is damaged. */
@@ -91,7 +91,7 @@ public final class ContentCache {
     private final DiskBudget budget;
     private final AtomicFile.Opener opener;
     /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
-    private final Object replacing = new Object();
+    private final Object replaceLock = new Object();
 
     /**
      * Opens a cache outside a node.
@@ -99,7 +99,7 @@ public final class ContentCache {
      * @param bytesMax size limit of all content
      */
     public ContentCache(Path directory, long bytesMax) {
-        this(directory, bytesMax, DiskBudget.plain());
+        this(directory, bytesMax, DiskBudget.withoutLimits());
     }
 
     /** Opens a node's cache, and adds it to the budget. */
@@ -115,7 +115,7 @@ public final class ContentCache {
         this.pins = new Pins(directory, bytesMax, budget);
         this.space = new CacheSpace(this, bytesMax, budget);
         this.history = new DownloadHistory(this);
-        budget.add(space);
+        budget.addArea(space);
     }
 
     /** Returns the directory, which holds both complete and partial content. */
@@ -136,7 +136,7 @@ public final class ContentCache {
     }
 
     /** Creates the directory, for the node's user alone. */
-    void prepare() throws IOException {
+    void createDirectory() throws IOException {
         Permissions.createPrivateDirectories(directory);
     }
 
@@ -152,17 +152,17 @@ public final class ContentCache {
     }
 
     /** The name of the entry that a file of the cache belongs to. */
-    public static String nameOf(Path file) {
+    public static String entryNameOf(Path file) {
         String name = String.valueOf(file.getFileName());
         int end = name.indexOf('.', 1);
         return name.startsWith(".") && end > 0 ? name.substring(1, end) : name;
     }
 
     /** Creates an empty file that counts as a partial file of the entry until it is renamed. */
-    static Path temporaryFor(Path content) throws IOException {
+    static Path createTemporaryFor(Path content) throws IOException {
         // Creation is exclusive, so the name needs no secure random number.
         Path file = content.resolveSibling(
-                "." + nameOf(content) + "." + (ThreadLocalRandom.current().nextLong() >>> 1) + ".new");
+                "." + entryNameOf(content) + "." + (ThreadLocalRandom.current().nextLong() >>> 1) + ".new");
         return Permissions.createPrivateFile(file);
     }
 
@@ -173,7 +173,7 @@ public final class ContentCache {
     }
 
     /** The entry, if it is complete; updates its time of last use. */
-    public Optional<Kept> find(String key) {
+    public Optional<CompleteEntry> find(String key) {
         Optional<StoredFile> file = stat(path(key));
         if (file.isPresent()) {
             try {
@@ -183,7 +183,7 @@ public final class ContentCache {
                 LOG.debug("cannot record the use of {}", path(key), e);
             }
         }
-        return file.map(found -> new Kept(found.path(), found.bytes()));
+        return file.map(found -> new CompleteEntry(found.path(), found.bytes()));
     }
 
     /**
@@ -194,7 +194,7 @@ public final class ContentCache {
      */
     public CachedFile open(String key, Runnable evicted) throws StoreException {
         Path path = path(key);
-        Object identity = identity(path);
+        Object identity = fileIdentity(path);
         try {
             if (!Files.exists(DigestFile.of(path))) {
                 addMissingDigests(key, path);
@@ -212,16 +212,16 @@ public final class ContentCache {
     private void addMissingDigests(String key, Path path) throws IOException {
         Optional<CacheLabels.Label> label = CacheLabels.read(path);
         boolean mustHaveDigests = label.filter(CacheLabels.Label::hasDigests).isPresent();
-        if (!mustHaveDigests || key.startsWith(Digests.KEY)) {
-            CacheMigration.requireProof(path, key);
+        if (!mustHaveDigests || key.startsWith(Digests.KEY_PREFIX)) {
+            CacheMigration.requireMatchingEtag(path, key);
             CacheMigration.addDigests(path, key);
             label.ifPresent(known -> label(key, known.name()));
         }
     }
 
     private CachedFile open(Path path, Runnable evicted) throws IOException {
-        synchronized (replacing) {
-            Object identity = identity(path);
+        synchronized (replaceLock) {
+            Object identity = fileIdentity(path);
             FileChannel channel = FileChannel.open(path);
             try {
                 DigestFile digests = DigestFile.open(path, channel.size());
@@ -241,7 +241,7 @@ public final class ContentCache {
         }
     }
 
-    private static @Nullable Object identity(Path path) {
+    private static @Nullable Object fileIdentity(Path path) {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         } catch (IOException e) {
@@ -253,7 +253,7 @@ public final class ContentCache {
     private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
         // Entries are not synced, so a power loss can leave their files empty.
         boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
-        if (Files.exists(path) && Objects.equals(identity, identity(path)) && remove(path)) {
+        if (Files.exists(path) && Objects.equals(identity, fileIdentity(path)) && remove(path)) {
             if (isUnwritten) {
                 LOG.info("evicted {} from the cache: it had not reached the disk when the machine stopped", path);
             } else {
@@ -277,7 +277,7 @@ public final class ContentCache {
     }
 
     /** Writes the chunk digests of content that is about to enter the cache. If the entry already exists, replaces its digests durably. */
-    public void seal(String key, VerifiedFile content) throws StoreException {
+    public void storeDigests(String key, VerifiedFile content) throws StoreException {
         try {
             if (has(key)) {
                 DigestFile.replace(path(key), content, opener);
@@ -291,14 +291,14 @@ public final class ContentCache {
 
     /** Stores short content, replacing the entry. */
     public void put(String key, byte[] content) throws IOException {
-        prepare();
+        createDirectory();
         Path path = path(key);
-        Path part = temporaryFor(path);
+        Path part = createTemporaryFor(path);
         try {
             Files.write(part, content);
-            synchronized (replacing) {
+            synchronized (replaceLock) {
                 CacheMigration.addDigests(part, key);
-                Replacement.system().move(part, path);
+                AtomicRenamer.system().move(part, path);
             }
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
@@ -308,14 +308,14 @@ public final class ContentCache {
 
     /** Moves a complete entry to an unused key, and returns whether that succeeded. After a crash, the entry may be evicted as damaged. */
     public boolean rename(String key, String newKey, String name) {
-        synchronized (replacing) {
+        synchronized (replaceLock) {
             if (!has(key) || has(newKey)) {
                 return false;
             }
             try {
-                Replacement.system().move(DigestFile.of(path(key)), DigestFile.of(path(newKey)));
+                AtomicRenamer.system().move(DigestFile.of(path(key)), DigestFile.of(path(newKey)));
                 label(newKey, name);
-                Replacement.system().move(path(key), path(newKey));
+                AtomicRenamer.system().move(path(key), path(newKey));
                 return remove(path(key));
             } catch (IOException e) {
                 LOG.warn("cannot upgrade the cache entry {}: {}", path(key), e.toString());
@@ -332,12 +332,12 @@ public final class ContentCache {
 
     /** Stores an entry of any length. Unlike {@link #put}, it does not block readers of other entries, and must not replace an entry. */
     public void add(String key, Producer content) throws IOException {
-        prepare();
-        Path part = temporaryFor(path(key));
+        createDirectory();
+        Path part = createTemporaryFor(path(key));
         try {
             content.writeTo(part);
             CacheMigration.addDigests(part, key);
-            Replacement.system().move(part, path(key));
+            AtomicRenamer.system().move(part, path(key));
         } finally {
             Files.deleteIfExists(part);
         }
@@ -351,25 +351,25 @@ public final class ContentCache {
     public void addBlob(String key, byte[] content) throws IOException {
         MessageDigest whole = Sha256.create();
         whole.update(content);
-        Digests.requireKey(key, whole);
-        byte[] digest = HexFormat.of().parseHex(key, Digests.KEY.length(), key.length());
+        Digests.requireMatchesKey(key, whole);
+        byte[] digest = HexFormat.of().parseHex(key, Digests.KEY_PREFIX.length(), key.length());
         int chunkBytes = Math.max(TransferHeader.CHUNK_BYTES_MIN, Integer.highestOneBit(2 * content.length - 1));
         Path path = path(key);
         DigestFile.write(path, content.length, chunkBytes, index -> digest);
-        AtomicFile.writeUnsynced(path, temporaryFor(path), out -> out.write(content));
+        AtomicFile.writeUnsynced(path, createTemporaryFor(path), out -> out.write(content));
     }
 
     /** Returns the files outside the cache, such as the layers of pushed images, that should have the content of a key. */
-    public List<Path> storedElsewhere(String key, long bytes) {
-        return key.startsWith(Digests.KEY) && !has(key)
-                ? budget.index().withDigest(key.substring(Digests.KEY.length()), bytes)
+    public List<Path> findOutsideCache(String key, long bytes) {
+        return key.startsWith(Digests.KEY_PREFIX) && !has(key)
+                ? budget.index().withDigest(key.substring(Digests.KEY_PREFIX.length()), bytes)
                 : List.of();
     }
 
-    /** Verifies a file from {@link #storedElsewhere}, and stores it as a hard link or, on another file system, as a copy. Returns true on success. */
-    public boolean adopt(String key, String name, Path file) {
+    /** Verifies a file from {@link #findOutsideCache}, and stores it as a hard link or, on another file system, as a copy. Returns true on success. */
+    public boolean importFile(String key, String name, Path file) {
         try {
-            prepare();
+            createDirectory();
             if (!space.makeRoom(key, Files.size(file))) {
                 return false;
             }
@@ -385,10 +385,10 @@ public final class ContentCache {
     private void linkOrCopy(Path file, Path to) throws IOException {
         Files.delete(to);
         try {
-            Links.createHard(to, file);
+            FileLinks.createHard(to, file);
         } catch (IOException e) {
-            try (Claim room = budget.claim(to, "a layer")) {
-                room.require(Files.size(file));
+            try (SpaceClaim room = budget.claim(to, "a layer")) {
+                room.resize(Files.size(file));
                 Files.copy(file, to);
             }
         }
@@ -415,32 +415,32 @@ public final class ContentCache {
     }
 
     /** Verifies the whole content against its digests, without changing or evicting anything. */
-    public Check check(Item item) throws IOException {
+    public Integrity checkIntegrity(Item item) throws IOException {
         boolean hasDigests = Files.exists(DigestFile.of(item.path()))
                 || CacheLabels.read(item.path())
                         .filter(CacheLabels.Label::hasDigests)
                         .isPresent();
-        if (!item.whole() || (!hasDigests && !item.key().startsWith(Digests.KEY))) {
-            return Check.UNKNOWN;
+        if (!item.whole() || (!hasDigests && !item.key().startsWith(Digests.KEY_PREFIX))) {
+            return Integrity.UNKNOWN;
         }
         if (!Files.isReadable(item.path())) {
             throw new IOException("the file is missing, or this user may not read it");
         }
         try {
-            if (item.key().startsWith(Digests.KEY) && !Files.exists(DigestFile.of(item.path()))) {
+            if (item.key().startsWith(Digests.KEY_PREFIX) && !Files.exists(DigestFile.of(item.path()))) {
                 // Write no digest file: this may run as another user, whose file the node could not read.
                 CacheMigration.requireDigest(item.path(), item.key());
-                return Check.RIGHT;
+                return Integrity.RIGHT;
             }
             try (CachedFile file = open(item.path(), () -> {})) {
                 // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
-                VerifiedFile content = file.verified();
+                VerifiedFile content = file.verifiedFile();
                 new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
                         .forEachChunk(chunk -> {});
-                return Check.RIGHT;
+                return Integrity.RIGHT;
             }
         } catch (StoreException | NoSuchFileException | EOFException e) {
-            return Check.WRONG;
+            return Integrity.WRONG;
         }
     }
 
@@ -458,7 +458,7 @@ public final class ContentCache {
     boolean remove(Path file) {
         try {
             Files.deleteIfExists(file);
-            if (!Files.exists(file.resolveSibling(nameOf(file)))) {
+            if (!Files.exists(file.resolveSibling(entryNameOf(file)))) {
                 Files.deleteIfExists(DigestFile.of(file));
                 Files.deleteIfExists(CacheLabels.of(file));
             }

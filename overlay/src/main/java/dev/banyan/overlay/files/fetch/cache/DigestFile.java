@@ -2,7 +2,7 @@ package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
@@ -36,7 +36,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     private final FileRegion file;
     private final int chunkBytes;
     private final long contentBytes;
-    private final long checksumsAt;
+    private final long checksumsOffset;
     private final boolean hasChecksums;
 
     private DigestFile(Path path, FileChannel channel, int chunkBytes, long contentBytes) throws IOException {
@@ -44,20 +44,20 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
         this.chunkBytes = chunkBytes;
         this.contentBytes = contentBytes;
         long count = chunkCount(contentBytes, chunkBytes);
-        this.checksumsAt = HEADER_BYTES + count * Digests.DIGEST_BYTES + Integer.BYTES;
-        this.hasChecksums = channel.size() == checksumsAt + count * Integer.BYTES
-                && read(checksumsAt - Integer.BYTES, Integer.BYTES).readInt() == FORMAT_WITH_CHECKSUMS;
+        this.checksumsOffset = HEADER_BYTES + count * Digests.DIGEST_BYTES + Integer.BYTES;
+        this.hasChecksums = channel.size() == checksumsOffset + count * Integer.BYTES
+                && read(checksumsOffset - Integer.BYTES, Integer.BYTES).readInt() == FORMAT_WITH_CHECKSUMS;
     }
 
     static Path of(Path content) {
-        return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
+        return content.resolveSibling("." + ContentCache.entryNameOf(content) + SUFFIX);
     }
 
     /** Writes the digests of a new entry atomically, but not durably. */
     static void write(Path content, long contentBytes, int chunkBytes, VerifiedFile.ChunkDigests digests)
             throws IOException {
         AtomicFile.writeUnsynced(
-                of(content), ContentCache.temporaryFor(content), encoded(contentBytes, chunkBytes, digests));
+                of(content), ContentCache.createTemporaryFor(content), encoded(contentBytes, chunkBytes, digests));
     }
 
     /** Replaces the digests of a complete entry durably, so that a power loss cannot drop an entry that was already on disk. */
@@ -101,7 +101,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
         FileChannel channel = FileChannel.open(path);
         try {
             ByteBuf header = Unpooled.wrappedBuffer(new byte[HEADER_BYTES]).clear();
-            Positional.read(channel, 0, HEADER_BYTES, header);
+            PositionalIo.read(channel, 0, HEADER_BYTES, header);
             boolean isKnown = header.readInt() == MAGIC && header.readInt() == FORMAT;
             int chunkBytes = header.readInt();
             if (!isKnown
@@ -139,7 +139,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     @Override
     public OptionalInt checksum(int index) throws StoreException {
         return hasChecksums
-                ? OptionalInt.of(read(checksumsAt + (long) index * Integer.BYTES, Integer.BYTES)
+                ? OptionalInt.of(read(checksumsOffset + (long) index * Integer.BYTES, Integer.BYTES)
                         .readInt())
                 : OptionalInt.empty();
     }

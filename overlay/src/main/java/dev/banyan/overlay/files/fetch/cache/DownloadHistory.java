@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class DownloadHistory {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadHistory.class);
     private static final String FORMAT = "format 1";
-    private static final String IMAGE = "image:";
-    private static final Pattern REGISTRY = Pattern.compile("(.*/v2/.+)/(manifests|blobs)/[^/]+");
+    private static final String IMAGE_FAMILY_PREFIX = "image:";
+    private static final Pattern REGISTRY_PATH = Pattern.compile("(.*/v2/.+)/(manifests|blobs)/[^/]+");
     private static final int REQUESTS_MAX = 1024;
     private static final int REQUESTS_PER_FAMILY_MAX = 32;
     private static final int LAYERS_MAX = 128;
@@ -51,7 +51,7 @@ public final class DownloadHistory {
 
     private final ContentCache store;
     private final Path file;
-    private final Map<String, List<Part>> layers = new HashMap<>();
+    private final Map<String, List<Part>> layersByManifest = new HashMap<>();
     private @Nullable List<Request> requests;
 
     DownloadHistory(ContentCache store) {
@@ -60,14 +60,14 @@ public final class DownloadHistory {
     }
 
     /** Records a client's request for a path on a server. */
-    public void requested(String server, String path, String key, long bytes) {
-        Matcher registry = REGISTRY.matcher(path);
+    public void recordRequest(String server, String path, String key, long bytes) {
+        Matcher registry = REGISTRY_PATH.matcher(path);
         if (!registry.matches()) {
             if (bytes >= TransferHeader.REUSE_BYTES_MIN && !CacheKeys.isSegment(key) && !isNamedByDigest(path)) {
                 add(new Request(Sha256.hex(server + VersionedName.family(path)), key));
             }
         } else if (registry.group(2).equals("manifests") && bytes <= MANIFEST_BYTES_MAX) {
-            add(new Request(IMAGE + Sha256.hex(server + registry.group(1)), key));
+            add(new Request(IMAGE_FAMILY_PREFIX + Sha256.hex(server + registry.group(1)), key));
         }
     }
 
@@ -87,13 +87,13 @@ public final class DownloadHistory {
             Request oldest =
                     family.size() > REQUESTS_PER_FAMILY_MAX ? family.get(family.size() - 1) : all.get(REQUESTS_MAX);
             all.remove(oldest);
-            layers.remove(oldest.key());
+            layersByManifest.remove(oldest.key());
         }
         String text = all.stream()
                 .map(one -> one.family() + " " + one.key())
                 .collect(Collectors.joining("\n", FORMAT + "\n", "\n"));
         try {
-            store.prepare();
+            store.createDirectory();
             AtomicFile.writeUnsynced(
                     file,
                     file.resolveSibling(".history" + AtomicFile.TEMPORARY_SUFFIX),
@@ -137,17 +137,17 @@ public final class DownloadHistory {
     public synchronized boolean isManifest(String key) {
         return requests().stream()
                 .anyMatch(
-                        request -> request.key().equals(key) && request.family().startsWith(IMAGE));
+                        request -> request.key().equals(key) && request.family().startsWith(IMAGE_FAMILY_PREFIX));
     }
 
     /** Returns the keys of the cached earlier versions of a layer or a file, newest first. */
-    public synchronized List<String> basesOf(String key, long bytes) {
+    public synchronized List<String> earlierVersionsOf(String key, long bytes) {
         for (Request request : requests()) {
             List<Part> parts = request.key().equals(key) ? List.of(new Part(key, bytes)) : layersOf(request);
             for (Part part : parts) {
                 if (part.key().equals(key)) {
                     return family(request.family()).stream()
-                            .flatMap(other -> counterpart(part, parts, other).stream())
+                            .flatMap(other -> predecessorIn(part, parts, other).stream())
                             .map(Part::key)
                             .distinct()
                             .filter(store::has)
@@ -162,8 +162,8 @@ public final class DownloadHistory {
      * Finds the predecessor of {@code wanted}, one of {@code parts}, among the parts that only {@code other} has. Matches by position if
      * as many parts were added as dropped and the sizes are similar, and otherwise by the closest size.
      */
-    private Optional<Part> counterpart(Part wanted, List<Part> parts, Request other) {
-        List<Part> candidates = other.family().startsWith(IMAGE)
+    private Optional<Part> predecessorIn(Part wanted, List<Part> parts, Request other) {
+        List<Part> candidates = other.family().startsWith(IMAGE_FAMILY_PREFIX)
                 ? layersOf(other)
                 : List.of(new Part(other.key(), store.path(other.key()).toFile().length()));
         List<Part> dropped = without(candidates, parts);
@@ -188,10 +188,10 @@ public final class DownloadHistory {
 
     private List<Part> layersOf(Request request) {
         String key = request.key();
-        if (request.family().startsWith(IMAGE) && !layers.containsKey(key) && store.has(key)) {
-            layers.put(key, readLayers(store.path(key)));
+        if (request.family().startsWith(IMAGE_FAMILY_PREFIX) && !layersByManifest.containsKey(key) && store.has(key)) {
+            layersByManifest.put(key, readLayers(store.path(key)));
         }
-        return layers.getOrDefault(key, List.of());
+        return layersByManifest.getOrDefault(key, List.of());
     }
 
     private static List<Part> readLayers(Path manifest) {

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
@@ -18,7 +18,7 @@ record FileRegion(Path path, FileChannel channel, long offset, Closeable resourc
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         try {
-            Positional.read(channel, offset + position, length, into);
+            PositionalIo.read(channel, offset + position, length, into);
         } catch (IOException e) {
             throw StoreException.of("read", path, e);
         }

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.fetch.cache;
 
-import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -43,18 +43,18 @@ public final class OutputFiles implements AutoCloseable {
 
     private final Set<Output> outputs = new HashSet<>();
     private final Map<String, Segment> segments = new LinkedHashMap<>();
-    private final Consumer<String> dropped;
+    private final Consumer<String> onDropped;
 
-    /** @param dropped receives the key of each segment that is no longer available; must not block */
-    public OutputFiles(Consumer<String> dropped) {
-        this.dropped = dropped;
+    /** @param onDropped receives the key of each segment that is no longer available; must not block */
+    public OutputFiles(Consumer<String> onDropped) {
+        this.onDropped = onDropped;
     }
 
     /** Opens a file that a client is writing. Returns empty if the node cannot read it, or has too many open. */
     public Optional<Output> open(Path path) {
         try {
             // On Windows, the next download could not replace a file that the node still has open.
-            if (!Replacement.system().isBlockedByReaders() && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            if (!AtomicRenamer.system().isBlockedByReaders() && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
                 Output output =
                         new Output(path, FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
                 if (admit(output)) {
@@ -82,10 +82,10 @@ public final class OutputFiles implements AutoCloseable {
         }
         if (segment == null
                 || !segment.output()
-                        .reaches(segment.offset() + segment.content().sizeBytes())) {
+                        .hasLengthAtLeast(segment.offset() + segment.content().sizeBytes())) {
             return Optional.empty();
         }
-        segment.output().requested.set(true);
+        segment.output().recentlyRequested.set(true);
         return Optional.of(new CachedFile(
                 segment.output().path,
                 segment.content(),
@@ -112,7 +112,7 @@ public final class OutputFiles implements AutoCloseable {
 
     private void drop(String key) {
         segments.remove(key);
-        dropped.accept(key);
+        onDropped.accept(key);
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class OutputFiles implements AutoCloseable {
     public final class Output {
         private final Path path;
         private final FileChannel channel;
-        private final AtomicBoolean requested = new AtomicBoolean();
+        private final AtomicBoolean recentlyRequested = new AtomicBoolean();
 
         private Output(Path path, FileChannel channel) {
             this.path = path;
@@ -140,25 +140,25 @@ public final class OutputFiles implements AutoCloseable {
             }
             VerifiedFile content = new VerifiedFile(
                     new FileRegion(path, channel, offset, () -> {}), cached.sizeBytes(), cached.chunkBytes(), index -> {
-                        requested.set(true);
+                        recentlyRequested.set(true);
                         return Arrays.copyOfRange(digests, index * width, (index + 1) * width);
                     });
             put(key, new Segment(this, offset, content));
         }
 
         /** Closes the file once members have stopped requesting it. Call when the client has finished. */
-        public void release() {
+        public void closeWhenIdle() {
             CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        if (requested.getAndSet(false)) {
-                            release();
+                        if (recentlyRequested.getAndSet(false)) {
+                            closeWhenIdle();
                         } else {
                             close();
                         }
                     });
         }
 
-        private boolean reaches(long end) {
+        private boolean hasLengthAtLeast(long end) {
             try {
                 return channel.size() >= end;
             } catch (IOException e) {

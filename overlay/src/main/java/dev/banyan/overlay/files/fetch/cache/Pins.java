@@ -32,12 +32,12 @@ public final class Pins {
     private static final int REFERENCES_MAX = 2 * ENTRIES_MAX;
 
     /** The share of the cache that pins may use. The rest remains for other downloads. */
-    private static final int PERCENT_MAX = 90;
+    private static final int CACHE_PERCENT_MAX = 90;
 
     private static final Logger LOG = LoggerFactory.getLogger(Pins.class);
-    private static final String FORMAT = "format 1";
-    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
-    private static final Pattern TEXT = Pattern.compile("\\P{Cc}{0,500}");
+    private static final String FORMAT_LINE = "format 1";
+    private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
+    private static final Pattern PRINTABLE_TEXT = Pattern.compile("\\P{Cc}{0,500}");
 
     /** Rules out an overflow of sums. */
     private static final long ENTRY_BYTES_MAX = Long.MAX_VALUE / ENTRIES_MAX / 4;
@@ -46,17 +46,17 @@ public final class Pins {
      * A set of entries. The constructor throws {@link IllegalArgumentException} for invalid values.
      *
      * @param version such as the digest of an image; empty if the set has none
-     * @param entries their lengths in bytes, by {@linkplain ContentCache#nameOf name}
+     * @param entries their lengths in bytes, by {@linkplain ContentCache#entryNameOf name}
      */
     public record Pin(String name, String version, Map<String, Long> entries) {
         public Pin {
             if (name.isBlank()
-                    || !TEXT.matcher(name).matches()
-                    || !TEXT.matcher(version).matches()) {
+                    || !PRINTABLE_TEXT.matcher(name).matches()
+                    || !PRINTABLE_TEXT.matcher(version).matches()) {
                 throw new IllegalArgumentException("a pin needs a name of 1 to 500 printable characters");
             }
             entries.forEach((entry, bytes) -> {
-                if (!HASH.matcher(entry).matches() || bytes < 0 || bytes > ENTRY_BYTES_MAX) {
+                if (!SHA256_HEX.matcher(entry).matches() || bytes < 0 || bytes > ENTRY_BYTES_MAX) {
                     throw new IllegalArgumentException("cannot pin " + entry + " with a length of " + bytes + " bytes");
                 }
             });
@@ -94,20 +94,21 @@ public final class Pins {
         }
     }
 
-    private final Path cache;
+    private final Path cacheDirectory;
     private final Path directory;
     private final long cacheBytesMax;
     private final DiskBudget budget;
     private volatile State state;
 
-    Pins(Path cache, long cacheBytesMax, DiskBudget budget) {
-        this.cache = cache;
-        this.directory = cache.resolve("pins");
+    Pins(Path cacheDirectory, long cacheBytesMax, DiskBudget budget) {
+        this.cacheDirectory = cacheDirectory;
+        this.directory = cacheDirectory.resolve("pins");
         this.cacheBytesMax = cacheBytesMax;
         this.budget = budget;
         Map<String, Pin> stored = new TreeMap<>();
-        String[] files =
-                directory.toFile().list((parent, name) -> HASH.matcher(name).matches());
+        String[] files = directory
+                .toFile()
+                .list((parent, name) -> SHA256_HEX.matcher(name).matches());
         for (String file : files == null ? new String[0] : files) {
             read(directory.resolve(file)).ifPresent(pin -> stored.put(pin.name(), pin));
         }
@@ -117,7 +118,7 @@ public final class Pins {
     private static Optional<Pin> read(Path file) {
         try {
             List<String> lines = Files.readAllLines(file);
-            if (!lines.get(0).equals(FORMAT)) {
+            if (!lines.get(0).equals(FORMAT_LINE)) {
                 throw new IOException("it has an unknown format");
             }
             Map<String, Long> entries = new HashMap<>();
@@ -150,12 +151,13 @@ public final class Pins {
         entries.putAll(wanted.entries());
         State next = state.with(wanted.name(), Optional.of(new Pin(wanted.name(), wanted.version(), entries)));
         long bytes = sum(entries.values());
-        long bytesMax = cacheBytesMax / 100 * PERCENT_MAX;
+        long bytesMax = cacheBytesMax / 100 * CACHE_PERCENT_MAX;
         if (next.bytes() > bytesMax) {
             boolean fitsAlone = bytes <= bytesMax;
-            throw new IOException("it needs " + DiskBudget.text(bytes)
-                    + (fitsAlone ? " beside " + DiskBudget.text(next.bytes() - bytes) + " of other pins" : "")
-                    + ", but pins may use " + DiskBudget.text(bytesMax) + " (" + PERCENT_MAX + "% of the cache); "
+            throw new IOException("it needs " + DiskBudget.formatSize(bytes)
+                    + (fitsAlone ? " beside " + DiskBudget.formatSize(next.bytes() - bytes) + " of other pins" : "")
+                    + ", but pins may use " + DiskBudget.formatSize(bytesMax) + " (" + CACHE_PERCENT_MAX
+                    + "% of the cache); "
                     + (fitsAlone ? "free space with 'banyan pin list' and 'banyan pin remove', or " : "")
                     + "raise banyan.origin.limit");
         }
@@ -171,15 +173,15 @@ public final class Pins {
         Permissions.createPrivateDirectories(directory);
         if (dryRun) {
             // An entry that is cached but not pinned counts as needed, because the budget counts it as evictable.
-            budget.check(
-                    cache,
+            budget.checkFits(
+                    cacheDirectory,
                     "it",
                     entries.entrySet().stream()
                             .filter(entry -> !state.entries().containsKey(entry.getKey()) || !isCached(entry.getKey()))
                             .mapToLong(Map.Entry::getValue)
                             .sum());
         } else {
-            StringBuilder text = new StringBuilder(String.join("\n", FORMAT, wanted.name(), wanted.version(), ""));
+            StringBuilder text = new StringBuilder(String.join("\n", FORMAT_LINE, wanted.name(), wanted.version(), ""));
             entries.forEach((name, length) ->
                     text.append(name).append(' ').append(length).append('\n'));
             AtomicFile.at(fileOf(wanted.name())).write(text.toString());
@@ -213,8 +215,8 @@ public final class Pins {
     }
 
     /** Returns the name of a set that pins a file of the cache. Does not block. */
-    public Optional<String> holderOf(Path file) {
-        String entry = ContentCache.nameOf(file);
+    public Optional<String> nameOfPinContaining(Path file) {
+        String entry = ContentCache.entryNameOf(file);
         return state.byName().values().stream()
                 .filter(pin -> pin.entries().containsKey(entry))
                 .map(Pin::name)
@@ -222,15 +224,15 @@ public final class Pins {
     }
 
     /** Returns whether a set of this version pins a file of the cache. Does not block. */
-    public boolean holds(Path file, String version) {
-        String entry = ContentCache.nameOf(file);
+    public boolean isPinned(Path file, String version) {
+        String entry = ContentCache.entryNameOf(file);
         return state.byName().values().stream()
                 .anyMatch(pin -> pin.version().equals(version) && pin.entries().containsKey(entry));
     }
 
     /** Returns whether any set pins a file of the cache. Does not block. */
-    boolean holds(Path file) {
-        return state.entries().containsKey(ContentCache.nameOf(file));
+    boolean isPinned(Path file) {
+        return state.entries().containsKey(ContentCache.entryNameOf(file));
     }
 
     /** The length of all pinned entries, cached or not. Does not block. */
@@ -239,7 +241,7 @@ public final class Pins {
     }
 
     private boolean isCached(String entry) {
-        return Files.isRegularFile(cache.resolve(entry));
+        return Files.isRegularFile(cacheDirectory.resolve(entry));
     }
 
     private Path fileOf(String name) {

@@ -26,13 +26,13 @@ public final class StoredBlob {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     /** The chunks to hash before any byte is returned. Damage to a file of up to 32 MiB is thus found in time to use another source. */
-    private static final int AHEAD_CHUNKS = 128;
+    private static final int CHUNKS_HASHED_ON_OPEN = 128;
 
     private final String key;
     private final Path path;
     private final long bytes;
     private final int chunkCount;
-    private final MessageDigest whole = Sha256.create();
+    private final MessageDigest wholeDigest = Sha256.create();
     private final ChunkChecksums checksums = new ChunkChecksums();
     private volatile int hashedCount;
     private volatile boolean isDamaged;
@@ -56,28 +56,28 @@ public final class StoredBlob {
     /**
      * Opens the file, which stays readable if its owner deletes it.
      *
-     * @param lost runs when the file turns out to be damaged or unreadable, now or during a read
+     * @param onUnusable runs when the file turns out to be damaged or unreadable, now or during a read
      */
-    public CachedFile open(Runnable lost) throws StoreException {
+    public CachedFile open(Runnable onUnusable) throws StoreException {
         FileRegion file;
         try {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
             file = new FileRegion(path, channel, 0, channel);
         } catch (IOException e) {
-            lost.run();
+            onUnusable.run();
             throw StoreException.of("open", path, e);
         }
-        VerifiedFile verified = new VerifiedFile(file, bytes, CHUNK_BYTES, new Expected(file));
+        VerifiedFile verified = new VerifiedFile(file, bytes, CHUNK_BYTES, new ExpectedDigests(file));
         CachedFile opened = new CachedFile(path, verified, failure -> {
             LOG.warn("not sharing {} any longer: {}", path, failure.getMessage());
             isDamaged = true;
-            lost.run();
+            onUnusable.run();
         });
         try {
-            hashUpTo(file, Math.min(chunkCount, AHEAD_CHUNKS));
+            hashUpTo(file, Math.min(chunkCount, CHUNKS_HASHED_ON_OPEN));
             return opened;
         } catch (StoreException e) {
-            opened.evictAfter(e);
+            opened.evictAfterFailure(e);
             opened.close();
             throw e;
         }
@@ -87,13 +87,13 @@ public final class StoredBlob {
     private void hashUpTo(FileRegion file, int count) throws StoreException {
         ByteBuf buffer = Unpooled.buffer(0, CHUNK_BYTES);
         while (hashedCount < count) {
-            synchronized (whole) {
+            synchronized (wholeDigest) {
                 int index = hashedCount;
                 if (index < count) {
                     ByteBuf chunk = read(file, index, buffer);
-                    whole.update(chunk.nioBuffer());
+                    wholeDigest.update(chunk.nioBuffer());
                     if (index == chunkCount - 1) {
-                        Digests.requireKey(key, whole);
+                        Digests.requireMatchesKey(key, wholeDigest);
                     }
                     checksums.put(index, chunk);
                     hashedCount = index + 1;
@@ -109,10 +109,10 @@ public final class StoredBlob {
         return buffer;
     }
 
-    private final class Expected implements VerifiedFile.ChunkDigests {
+    private final class ExpectedDigests implements VerifiedFile.ChunkDigests {
         private final FileRegion file;
 
-        Expected(FileRegion file) {
+        ExpectedDigests(FileRegion file) {
             this.file = file;
         }
 

@@ -20,15 +20,16 @@ import java.util.regex.Pattern;
  */
 public final class StoredBlobs {
     /** The least recently used blob is forgotten first, and is hashed again at its next use. */
-    private static final int KNOWN_MAX = 1024;
+    private static final int REMEMBERED_BLOBS_MAX = 1024;
 
-    private static final Pattern PUSHED = Pattern.compile(CacheKeys.PUSHED + Digests.KEY + "(?<image>[0-9a-f]{64}).*");
+    private static final Pattern PUSHED_KEY =
+            Pattern.compile(CacheKeys.PUSHED_PREFIX + Digests.KEY_PREFIX + "(?<image>[0-9a-f]{64}).*");
 
     /** Distinguishes a damaged file from its replacement. */
-    private record Version(String key, Path path, long bytes, long modifiedMillis) {}
+    private record FileVersion(String key, Path path, long bytes, long modifiedMillis) {}
 
     private final ContentIndex index;
-    private final Map<Version, StoredBlob> known = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<FileVersion, StoredBlob> known = new LinkedHashMap<>(16, 0.75f, true);
 
     public StoredBlobs(ContentIndex index) {
         this.index = index;
@@ -36,14 +37,14 @@ public final class StoredBlobs {
 
     /**
      * Returns a blob that is not known to be damaged. Unless {@code isAuthorized}, an earlier authorized call must have found the
-     * blob, or the key must start with {@link CacheKeys#PUSHED}.
+     * blob, or the key must start with {@link CacheKeys#PUSHED_PREFIX}.
      */
     public Optional<StoredBlob> find(String key, boolean isAuthorized) {
         String digest = CacheKeys.withoutImage(key);
-        boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED) || isKnown(key);
-        for (Path path : isVisible ? candidates(key) : List.<Path>of()) {
+        boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED_PREFIX) || isKnown(key);
+        for (Path path : isVisible ? candidatePaths(key) : List.<Path>of()) {
             File file = path.toFile();
-            StoredBlob blob = remember(new Version(key, path, file.length(), file.lastModified()), digest);
+            StoredBlob blob = remember(new FileVersion(key, path, file.length(), file.lastModified()), digest);
             if (!blob.isDamaged()) {
                 return Optional.of(blob);
             }
@@ -53,27 +54,29 @@ public final class StoredBlobs {
 
     /** Returns whether a file is stored under the key, even if the file is hidden or damaged. */
     public boolean exists(String key) {
-        return !candidates(key).isEmpty();
+        return !candidatePaths(key).isEmpty();
     }
 
-    private List<Path> candidates(String key) {
-        Matcher pushed = PUSHED.matcher(key);
+    private List<Path> candidatePaths(String key) {
+        Matcher pushed = PUSHED_KEY.matcher(key);
         if (pushed.matches()) {
             // The blobs of a stored image are in one directory with its manifest.
-            return index.readable(key.substring(key.lastIndexOf(':') + 1), false).stream()
+            return index.readableNamedByDigest(key.substring(key.lastIndexOf(':') + 1), false).stream()
                     .filter(path -> Files.exists(path.resolveSibling(pushed.group("image"))))
                     .toList();
         }
-        return key.startsWith(Digests.KEY) ? index.readable(key.substring(Digests.KEY.length()), true) : List.of();
+        return key.startsWith(Digests.KEY_PREFIX)
+                ? index.readableNamedByDigest(key.substring(Digests.KEY_PREFIX.length()), true)
+                : List.of();
     }
 
     private synchronized boolean isKnown(String key) {
         return known.keySet().stream().anyMatch(version -> version.key().equals(key));
     }
 
-    private synchronized StoredBlob remember(Version version, String digest) {
+    private synchronized StoredBlob remember(FileVersion version, String digest) {
         StoredBlob blob = known.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
-        if (known.size() > KNOWN_MAX) {
+        if (known.size() > REMEMBERED_BLOBS_MAX) {
             known.remove(known.keySet().iterator().next());
         }
         return blob;

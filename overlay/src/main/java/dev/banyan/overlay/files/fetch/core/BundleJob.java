@@ -34,15 +34,15 @@ public final class BundleJob {
         TIMED_OUT
     }
 
-    private final Set<String> missing = new TreeSet<>();
-    private final Set<String> downloading = new TreeSet<>();
+    private final Set<String> missingParts = new TreeSet<>();
+    private final Set<String> downloadingParts = new TreeSet<>();
     private Phase phase = Phase.CLAIMING;
     private long deadlineNanos;
-    private long leasedNanos;
-    private long grant;
+    private long leasedAtNanos;
+    private long leaseEpoch;
 
     public BundleJob(List<Bundle.Part> parts, long nowNanos) {
-        parts.forEach(part -> missing.add(part.key()));
+        parts.forEach(part -> missingParts.add(part.key()));
         deadlineNanos = nowNanos + TIMEOUT.toNanos();
     }
 
@@ -51,31 +51,31 @@ public final class BundleJob {
     }
 
     /** Returns the epoch of the lease; 0 if this node has not had it. */
-    public long grant() {
-        return grant;
+    public long leaseEpoch() {
+        return leaseEpoch;
     }
 
     /** Returns whether nothing more will arrive, so that the lease can be given back. */
     public boolean isOver() {
-        return (phase == Phase.ENDED || phase == Phase.TIMED_OUT) && downloading.isEmpty();
+        return (phase == Phase.ENDED || phase == Phase.TIMED_OUT) && downloadingParts.isEmpty();
     }
 
     public boolean isComplete() {
-        return missing.isEmpty();
+        return missingParts.isEmpty();
     }
 
     /** The group has granted the lease. It is given back at the end even if it came too late to be used. */
-    public void leased(long epoch, long nowNanos) {
-        grant = epoch;
+    public void onLeaseGranted(long epoch, long nowNanos) {
+        leaseEpoch = epoch;
         if (phase == Phase.CLAIMING) {
             phase = Phase.LEASED;
-            leasedNanos = nowNanos;
+            leasedAtNanos = nowNanos;
             deadlineNanos = nowNanos + LEASE_IDLE_MAX.toNanos();
         }
     }
 
     /** The bundle is cached or arriving. Returns whether to unpack it. */
-    public boolean offered(long nowNanos) {
+    public boolean onBundleAvailable(long nowNanos) {
         if (phase != Phase.CLAIMING) {
             return false;
         }
@@ -84,18 +84,18 @@ public final class BundleJob {
         return true;
     }
 
-    /** Returns whether the caller downloads the part. The caller must then call {@link #settled}. */
-    public boolean beginDownload(String part) {
-        return phase == Phase.LEASED && missing.contains(part) && downloading.add(part);
+    /** Returns whether the caller downloads the part. The caller must then call {@link #onPartFinished}. */
+    public boolean tryBeginDownload(String part) {
+        return phase == Phase.LEASED && missingParts.contains(part) && downloadingParts.add(part);
     }
 
     /** The download or unpacking of a part has ended, successfully if {@code isStored}. */
-    public void settled(String part, boolean isStored, long nowNanos) {
-        downloading.remove(part);
+    public void onPartFinished(String part, boolean isStored, long nowNanos) {
+        downloadingParts.remove(part);
         if (isStored) {
-            missing.remove(part);
+            missingParts.remove(part);
         }
-        if (missing.isEmpty() || (phase == Phase.LEASED && !isStored)) {
+        if (missingParts.isEmpty() || (phase == Phase.LEASED && !isStored)) {
             end();
         } else if (phase == Phase.LEASED) {
             deadlineNanos = nowNanos + LEASE_IDLE_MAX.toNanos();
@@ -103,20 +103,20 @@ public final class BundleJob {
     }
 
     /** A client needs the part without downloading it under the lease. Returns whether the client must wait before reading the cache. */
-    public boolean needed(String part) {
-        if (phase == Phase.LEASED && missing.contains(part) && !downloading.contains(part)) {
+    public boolean onPartNeeded(String part) {
+        if (phase == Phase.LEASED && missingParts.contains(part) && !downloadingParts.contains(part)) {
             // The lease would block this client's own claim.
             end();
         }
-        return downloading.contains(part)
-                || (missing.contains(part) && (phase == Phase.CLAIMING || phase == Phase.RECEIVING));
+        return downloadingParts.contains(part)
+                || (missingParts.contains(part) && (phase == Phase.CLAIMING || phase == Phase.RECEIVING));
     }
 
     /** Applies the deadlines. */
     public void tick(long nowNanos) {
-        if (phase == Phase.LEASED && nowNanos - leasedNanos >= LEASE_MAX.toNanos()) {
+        if (phase == Phase.LEASED && nowNanos - leasedAtNanos >= LEASE_MAX.toNanos()) {
             end();
-        } else if (nowNanos - deadlineNanos >= 0 && downloading.isEmpty() && !isOver()) {
+        } else if (nowNanos - deadlineNanos >= 0 && downloadingParts.isEmpty() && !isOver()) {
             phase = phase == Phase.LEASED ? Phase.ENDED : Phase.TIMED_OUT;
         }
     }

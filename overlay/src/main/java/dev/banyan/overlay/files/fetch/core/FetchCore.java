@@ -27,7 +27,7 @@ public final class FetchCore {
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
 
     /** How long a file is not read in segments after its segments failed the digest check. Its client may take a while to retry. */
-    private static final Duration WRONG_SEGMENTS_REMEMBERED = Duration.ofHours(1);
+    private static final Duration WRONG_SEGMENTS_REJECTION_TTL = Duration.ofHours(1);
 
     /** This node's role in a transfer of downloaded content. */
     public enum Role {
@@ -50,20 +50,20 @@ public final class FetchCore {
         /** Whether a client has requested it. Only requested content counts towards {@link #INCOMPLETE_MAX}. */
         boolean requested;
         /** Whether a preload waits for this node's download. */
-        boolean preloads;
+        boolean preloadWaiting;
         /** The lease epoch of this node's download; 0 if none runs. */
-        long grant;
+        long leaseEpoch;
         /** The transfer that writes the content here. */
         @Nullable
         TransferId transfer;
         /** The transfers that may still rename a file of the content: those that have started and not closed. */
-        final List<TransferId> writers = new ArrayList<>();
+        final List<TransferId> openTransfers = new ArrayList<>();
         /** Whether all of the content is here and verified. */
         boolean complete;
         /** Whether it has also been renamed into the cache. */
         boolean cached;
         /** Whether the group's lookup waits for that rename. */
-        boolean sought;
+        boolean lookupPending;
         /** When and why the request fails unless a transfer starts. Set only while {@link #origin} is null. */
         @Nullable
         Deadline deadline;
@@ -93,10 +93,10 @@ public final class FetchCore {
     }
 
     /** Returns the reason why {@link #request} must not be called; empty if it may. */
-    public Optional<Rejection> rejection(long nowNanos, FetchRequest request) {
+    public Optional<Rejection> findRejection(long nowNanos, FetchRequest request) {
         Entry entry = entries.get(request.key());
         if (entry != null && entry.bytes != request.bytes()) {
-            return Optional.of(new Rejection(otherLength(request.bytes(), entry.bytes), Fallback.BYPASS));
+            return Optional.of(new Rejection(lengthMismatchMessage(request.bytes(), entry.bytes), Fallback.BYPASS));
         }
         if (entry == null
                 && entries.values().stream()
@@ -106,10 +106,10 @@ public final class FetchCore {
             return Optional.of(
                     new Rejection("this node is already downloading " + INCOMPLETE_MAX + " files", Fallback.BYPASS));
         }
-        return rejections.of(request, nowNanos);
+        return rejections.find(request, nowNanos);
     }
 
-    private static String otherLength(long expected, long found) {
+    private static String lengthMismatchMessage(long expected, long found) {
         return "the origin reports " + expected + " bytes, and the group's copy has " + found;
     }
 
@@ -122,8 +122,8 @@ public final class FetchCore {
             return effects.take();
         }
         if (request.mode() == FetchRequest.Mode.GROUP_ONLY) {
-            tell((coordinator, now) -> coordinator.want(now, key, false));
-            awaitTransfer(
+            tellCoordinator((coordinator, now) -> coordinator.want(now, key, false));
+            setTransferDeadline(
                     entry,
                     "no member has it in its cache, and the request does not allow a download from the origin",
                     nowNanos);
@@ -131,15 +131,16 @@ public final class FetchCore {
         }
         entry.origin = entry.origin == null ? request.origin() : entry.origin;
         entry.deadline = null;
-        entry.preloads |= request.mode() == FetchRequest.Mode.PRELOAD;
-        boolean preloads = entry.preloads;
-        tell((coordinator, now) -> preloads ? coordinator.preload(now, key) : coordinator.want(now, key, true));
+        entry.preloadWaiting |= request.mode() == FetchRequest.Mode.PRELOAD;
+        boolean preloadWaiting = entry.preloadWaiting;
+        tellCoordinator((coordinator, now) ->
+                preloadWaiting ? coordinator.preload(now, key) : coordinator.want(now, key, true));
         return effects.take();
     }
 
-    private void awaitTransfer(Entry entry, String otherwise, long nowNanos) {
+    private void setTransferDeadline(Entry entry, String timeoutReason, long nowNanos) {
         if (entry.origin == null && entry.transfer == null && entry.deadline == null) {
-            entry.deadline = new Deadline(nowNanos + GROUP_ONLY_TIMEOUT.toNanos(), otherwise);
+            entry.deadline = new Deadline(nowNanos + GROUP_ONLY_TIMEOUT.toNanos(), timeoutReason);
             effects.add(new FetchEffect.Wake(GROUP_ONLY_TIMEOUT.toNanos()));
         }
     }
@@ -157,71 +158,71 @@ public final class FetchCore {
 
     /** An operator ends this node's download. Clients that retry receive the reason. */
     public List<FetchEffect> cancel(long nowNanos, TransferHeader header, String reason) {
-        if (downloadOf(header) != null) {
+        if (entryOfOwnDownload(header) != null) {
             rejections.add(keyOf(header), Optional.empty(), new Rejection(reason, Fallback.NONE), nowNanos);
-            tell((coordinator, now) -> coordinator.end(now, header.id(), reason));
+            tellCoordinator((coordinator, now) -> coordinator.end(now, header.id(), reason));
         }
         return effects.take();
     }
 
     /** This node has left the group. */
     public List<FetchEffect> close(String reason) {
-        List.copyOf(entries.keySet()).forEach(key -> drop(key, reason, Fallback.NONE));
+        List.copyOf(entries.keySet()).forEach(key -> failAndForget(key, reason, Fallback.NONE));
         return effects.take();
     }
 
     // ---- the cache
 
     /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after the rename. */
-    public List<FetchEffect> lookedUp(String key, boolean found) {
+    public List<FetchEffect> onCacheLookup(String key, boolean found) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.complete || entry.bytes == 0) {
             // An entry of length 0 may stand for a failed download, so rely on the result from the cache.
-            respond(key, found && (entry == null || entry.complete));
+            answerLookup(key, found && (entry == null || entry.complete));
         } else if (found || entry.cached) {
-            respond(key, true);
+            answerLookup(key, true);
         } else {
-            entry.sought = true;
+            entry.lookupPending = true;
         }
         return effects.take();
     }
 
-    private void respondIfSought(String key, Entry entry, boolean found) {
-        if (entry.sought) {
-            entry.sought = false;
-            respond(key, found);
+    private void answerPendingLookup(String key, Entry entry, boolean found) {
+        if (entry.lookupPending) {
+            entry.lookupPending = false;
+            answerLookup(key, found);
         }
     }
 
-    private void respond(String key, boolean found) {
-        tell((coordinator, now) -> coordinator.lookedUp(now, key, found));
+    private void answerLookup(String key, boolean found) {
+        tellCoordinator((coordinator, now) -> coordinator.cacheSearched(now, key, found));
     }
 
     /** Complete content was evicted, so members must not take it from here. */
-    public List<FetchEffect> evicted(String key) {
+    public List<FetchEffect> onEvicted(String key) {
         Entry entry = entries.get(key);
-        return entry == null || entry.complete ? damaged(key) : effects.take();
+        return entry == null || entry.complete ? onDamaged(key) : effects.take();
     }
 
     /** The node's copy, complete or not, failed verification. */
-    public List<FetchEffect> damaged(String key) {
+    public List<FetchEffect> onDamaged(String key) {
         fail(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
-        tell((coordinator, now) -> coordinator.release(now, key));
+        tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
         return effects.take();
     }
 
     // ---- the group
 
     /** The group has chosen this node to supply the content. */
-    public List<FetchEffect> granted(String key, long grant) {
+    public List<FetchEffect> onLeaseGranted(String key, long leaseEpoch) {
         Entry entry = entries.get(key);
         if (entry == null || !mayDownload(key)) {
-            effects.add(new FetchEffect.ServeCached(key, grant));
+            effects.add(new FetchEffect.ServeCached(key, leaseEpoch));
         } else {
             stopDownload(key, entry);
-            entry.grant = grant;
-            effects.add(new FetchEffect.StartDownload(key, grant, entry.preloads));
-            entry.preloads = false;
+            entry.leaseEpoch = leaseEpoch;
+            effects.add(new FetchEffect.StartDownload(key, leaseEpoch, entry.preloadWaiting));
+            entry.preloadWaiting = false;
         }
         return effects.take();
     }
@@ -232,22 +233,22 @@ public final class FetchCore {
         return entry != null && entry.origin != null && !entry.complete;
     }
 
-    public boolean isDownload(TransferHeader header) {
-        return downloadOf(header) != null;
+    public boolean isOwnDownload(TransferHeader header) {
+        return entryOfOwnDownload(header) != null;
     }
 
-    private @Nullable Entry downloadOf(TransferHeader header) {
+    private @Nullable Entry entryOfOwnDownload(TransferHeader header) {
         Entry entry = entries.get(keyOf(header));
         boolean isOwn = header.source().equals(self);
-        return entry != null && isOwn && entry.grant == fetchOf(header).grant() ? entry : null;
+        return entry != null && isOwn && entry.leaseEpoch == fetchOf(header).grant() ? entry : null;
     }
 
     /**
-     * A transfer starts at this node; {@link #role} then says what the node does in it.
+     * A transfer starts at this node; {@link #roleIn} then says what the node does in it.
      *
      * @param mayStore whether the cache accepts content of this length that no client has requested
      */
-    public List<FetchEffect> started(TransferHeader header, boolean mayStore) {
+    public List<FetchEffect> onTransferStarted(TransferHeader header, boolean mayStore) {
         String key = keyOf(header);
         boolean isOwn = header.source().equals(self);
         Entry entry = entries.get(key);
@@ -256,41 +257,41 @@ public final class FetchCore {
             entries.put(key, entry);
         }
         if (entry != null && entry.bytes != header.fileBytes()) {
-            fail(key, otherLength(entry.bytes, header.fileBytes()), Fallback.BYPASS);
-        } else if (entry != null && (!isOwn || isDownload(header))) {
+            fail(key, lengthMismatchMessage(entry.bytes, header.fileBytes()), Fallback.BYPASS);
+        } else if (entry != null && (!isOwn || isOwnDownload(header))) {
             entry.transfer = header.id();
-            entry.writers.add(header.id());
+            entry.openTransfers.add(header.id());
             entry.deadline = null;
         }
         return effects.take();
     }
 
-    /** Returns this node's role in a transfer that has {@linkplain #started started}. */
-    public Role role(TransferHeader header) {
-        if (entryOf(header) == null) {
+    /** Returns this node's role in a transfer that has {@linkplain #onTransferStarted started}. */
+    public Role roleIn(TransferHeader header) {
+        if (entryWrittenBy(header) == null) {
             return Role.PASS_ON;
         }
         return header.source().equals(self) ? Role.DOWNLOAD : Role.RECEIVE;
     }
 
     /** The entry that the transfer writes; null if there is none, as after a newer transfer has taken over. */
-    private @Nullable Entry entryOf(TransferHeader header) {
+    private @Nullable Entry entryWrittenBy(TransferHeader header) {
         Entry entry = entries.get(keyOf(header));
         return entry != null && header.id().equals(entry.transfer) ? entry : null;
     }
 
     /** This node's download has received data up to this offset, or is waiting for an origin that has not failed. */
-    public List<FetchEffect> downloadAlive(TransferHeader header, long offset) {
-        if (isDownload(header)) {
-            tell((coordinator, now) -> coordinator.fetching(now, keyOf(header), offset));
+    public List<FetchEffect> onDownloadHeartbeat(TransferHeader header, long offset) {
+        if (isOwnDownload(header)) {
+            tellCoordinator((coordinator, now) -> coordinator.downloadProgressed(now, keyOf(header), offset));
         }
         return effects.take();
     }
 
     /** This node's download has failed for good. Another member that waits takes over. */
-    public List<FetchEffect> downloadFailed(
+    public List<FetchEffect> onDownloadFailed(
             long nowNanos, TransferHeader header, DownloadFailure failure, String reason) {
-        Entry entry = downloadOf(header);
+        Entry entry = entryOfOwnDownload(header);
         if (entry == null) {
             return effects.take();
         }
@@ -306,15 +307,15 @@ public final class FetchCore {
             case OUTAGE -> Fallback.NONE;
         };
         if (fallback == Fallback.RETRY_ONCE) {
-            tell((coordinator, now) -> coordinator.wrongContent(now, header.id()));
+            tellCoordinator((coordinator, now) -> coordinator.markWrongContent(now, header.id()));
         }
         fail(keyOf(header), reason, fallback);
         return effects.take();
     }
 
     /** The coordinator has refused the transfer of this node's download. */
-    public List<FetchEffect> downloadRefused(TransferHeader header, String reason) {
-        Entry entry = downloadOf(header);
+    public List<FetchEffect> onDownloadRefused(TransferHeader header, String reason) {
+        Entry entry = entryOfOwnDownload(header);
         if (entry != null && entry.transfer != null) {
             // Another member's transfer has started meanwhile.
             stopDownload(keyOf(header), entry);
@@ -325,46 +326,47 @@ public final class FetchCore {
     }
 
     /** The group supplied content that does not match the digest in its key. The group would do so again, so clients go to the origin for a while. */
-    public List<FetchEffect> receivedWrongContent(long nowNanos, String key, String reason) {
+    public List<FetchEffect> onWrongContent(long nowNanos, String key, String reason) {
         rejections.add(key, Optional.empty(), new Rejection(reason, Fallback.BYPASS), nowNanos);
         fail(key, reason, Fallback.BYPASS);
         return effects.take();
     }
 
     /** A file did not match its digest. Other members may still offer the wrong segment, so requests for its first segment are rejected for a while. */
-    public List<FetchEffect> receivedWrongSegments(long nowNanos, String firstKey) {
+    public List<FetchEffect> onWrongSegments(long nowNanos, String firstKey) {
         rejections.addUntil(
                 firstKey,
                 Optional.empty(),
                 new Rejection("its segments recently failed the digest check", Fallback.BYPASS),
-                nowNanos + WRONG_SEGMENTS_REMEMBERED.toNanos());
+                nowNanos + WRONG_SEGMENTS_REJECTION_TTL.toNanos());
         return effects.take();
     }
 
     /** All of the content is here and verified; it is about to be renamed into the cache. */
-    public List<FetchEffect> completed(String key) {
+    public List<FetchEffect> onContentVerified(String key) {
         Entry entry = entries.get(key);
         if (entry != null) {
             entry.complete = true;
             entry.deadline = null;
             if (entry.transfer == null) {
-                tell((coordinator, now) -> coordinator.unwant(now, key));
-                forgetIfSettled(key, entry);
+                tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
+                forgetUnlessRenamePending(key, entry);
             }
         }
         return effects.take();
     }
 
     /** The state of this node in a transfer has changed. */
-    public List<FetchEffect> stateChanged(TransferHeader header, MemberState state) {
+    public List<FetchEffect> onMemberStateChanged(TransferHeader header, MemberState state) {
         String key = keyOf(header);
-        Entry entry = entryOf(header);
+        Entry entry = entryWrittenBy(header);
         boolean isOwn = header.source().equals(self);
         if (entry != null && state instanceof MemberState.Verified) {
             entry.complete = true;
             entry.cached = true;
-            tell((coordinator, now) -> isOwn ? coordinator.fetched(now, key) : coordinator.unwant(now, key));
-            respondIfSought(key, entry, true);
+            tellCoordinator((coordinator, now) ->
+                    isOwn ? coordinator.downloadCompleted(now, key) : coordinator.unwant(now, key));
+            answerPendingLookup(key, entry, true);
         } else if (entry != null && state instanceof MemberState.Failed failed) {
             fail(key, failed.reason(), Fallback.BYPASS);
         }
@@ -372,58 +374,58 @@ public final class FetchCore {
     }
 
     /** A transfer has ended here. Another one may bring the rest. */
-    public List<FetchEffect> ended(long nowNanos, TransferHeader header, CoordinatorEffect.End end) {
+    public List<FetchEffect> onTransferEnded(long nowNanos, TransferHeader header, CoordinatorEffect.End end) {
         String key = keyOf(header);
-        Entry entry = entryOf(header);
+        Entry entry = entryWrittenBy(header);
         if (entry == null) {
             return effects.take();
         }
         entry.transfer = null;
-        boolean wasDownload = isDownload(header);
+        boolean wasDownload = isOwnDownload(header);
         if (wasDownload) {
             stopDownload(key, entry);
         }
         if (entry.complete) {
-            tell((coordinator, now) -> coordinator.unwant(now, key));
-            forgetIfSettled(key, entry);
+            tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
+            forgetUnlessRenamePending(key, entry);
         } else if (end.isWrongContent()) {
             fail(key, end.reason(), Fallback.RETRY_ONCE);
         } else if (wasDownload && !end.mayReturn()) {
             fail(key, end.reason(), Fallback.NONE);
         } else {
-            awaitTransfer(entry, "the member that had cached it stopped sending: " + end.reason(), nowNanos);
+            setTransferDeadline(entry, "the member that had cached it stopped sending: " + end.reason(), nowNanos);
         }
         return effects.take();
     }
 
-    /** A transfer that has {@linkplain #started started} has closed its files, so it has either renamed its copy into the cache or never will. */
-    public List<FetchEffect> closed(TransferHeader header) {
+    /** A transfer that has {@linkplain #onTransferStarted started} has closed its files, so it has either renamed its copy into the cache or never will. */
+    public List<FetchEffect> onTransferClosed(TransferHeader header) {
         Entry entry = entries.get(keyOf(header));
         if (entry != null) {
-            entry.writers.remove(header.id());
+            entry.openTransfers.remove(header.id());
             if (entry.complete && entry.transfer == null) {
-                forgetIfSettled(keyOf(header), entry);
+                forgetUnlessRenamePending(keyOf(header), entry);
             }
         }
         return effects.take();
     }
 
     /** Until complete content is renamed, a client misses it in the cache; without the entry it would start another download. */
-    private void forgetIfSettled(String key, Entry entry) {
-        if (entry.cached || entry.writers.isEmpty()) {
-            respondIfSought(key, entry, true);
+    private void forgetUnlessRenamePending(String key, Entry entry) {
+        if (entry.cached || entry.openTransfers.isEmpty()) {
+            answerPendingLookup(key, entry, true);
             forget(key);
         }
     }
 
     private void fail(String key, String reason, Fallback fallback) {
         if (entries.containsKey(key)) {
-            drop(key, reason, fallback);
-            tell((coordinator, now) -> coordinator.unwant(now, key));
+            failAndForget(key, reason, fallback);
+            tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
         }
     }
 
-    private void drop(String key, String reason, Fallback fallback) {
+    private void failAndForget(String key, String reason, Fallback fallback) {
         effects.add(new FetchEffect.Fail(key, reason, fallback));
         forget(key);
     }
@@ -432,19 +434,19 @@ public final class FetchCore {
         Entry entry = entries.remove(key);
         if (entry != null) {
             stopDownload(key, entry);
-            respondIfSought(key, entry, false);
+            answerPendingLookup(key, entry, false);
             effects.add(new FetchEffect.Forget(key));
         }
     }
 
     private void stopDownload(String key, Entry entry) {
-        if (entry.grant > 0) {
-            entry.grant = 0;
+        if (entry.leaseEpoch > 0) {
+            entry.leaseEpoch = 0;
             effects.add(new FetchEffect.StopDownload(key));
         }
     }
 
-    private void tell(TransferCoordinator.Call call) {
+    private void tellCoordinator(TransferCoordinator.Call call) {
         effects.add(new FetchEffect.TellCoordinator(call));
     }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A negative cache of recent failures, by cache key. Clients retry a broken response, and each retry would otherwise repeat the failed download. */
 final class Rejections {
-    private static final Duration REMEMBERED = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
     private static final int COUNT_MAX = 100;
 
     /** @param origin the only URL to which the rejection applies; empty for all */
@@ -15,7 +15,7 @@ final class Rejections {
     private final LinkedHashMap<String, Entry> byKey = new LinkedHashMap<>();
 
     void add(String key, Optional<String> origin, FetchCore.Rejection rejection, long nowNanos) {
-        addUntil(key, origin, rejection, nowNanos + REMEMBERED.toNanos());
+        addUntil(key, origin, rejection, nowNanos + DEFAULT_TTL.toNanos());
     }
 
     void addUntil(String key, Optional<String> origin, FetchCore.Rejection rejection, long untilNanos) {
@@ -25,7 +25,7 @@ final class Rejections {
         }
     }
 
-    Optional<FetchCore.Rejection> of(FetchRequest request, long nowNanos) {
+    Optional<FetchCore.Rejection> find(FetchRequest request, long nowNanos) {
         byKey.values().removeIf(entry -> entry.untilNanos() - nowNanos <= 0);
         return Optional.ofNullable(byKey.get(request.key()))
                 .filter(entry -> entry.origin().map(request.origin()::equals).orElse(true))

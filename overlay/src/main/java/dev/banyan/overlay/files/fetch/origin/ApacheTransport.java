@@ -78,7 +78,7 @@ final class ApacheTransport implements HttpTransport {
 
     private static final Timeout HANDSHAKE_TIMEOUT = Timeout.ofSeconds(30);
     /** For all addresses of a host, the tunnel and the handshake together. */
-    private static final Duration CONNECTING_MAX = Duration.ofMinutes(1);
+    private static final Duration TOTAL_CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
     private static final TimeValue IDLE_MAX = TimeValue.ofSeconds(30);
     /** Above the concurrent downloads, mirror requests and admin streams of a node together. */
@@ -112,19 +112,19 @@ final class ApacheTransport implements HttpTransport {
         }
     }
 
-    private static final ThreadLocal<Exchange> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Exchange> CURRENT_EXCHANGE = new ThreadLocal<>();
 
     private final CloseableHttpClient client;
 
-    ApacheTransport(HttpSettings settings, TlsFiles.Source servers) {
-        this(settings, servers, () -> new Socket(Proxy.NO_PROXY));
+    ApacheTransport(HttpSettings settings, TlsFiles.Source tlsFiles) {
+        this(settings, tlsFiles, () -> new Socket(Proxy.NO_PROXY));
     }
 
-    ApacheTransport(HttpSettings settings, TlsFiles.Source servers, Supplier<Socket> sockets) {
+    ApacheTransport(HttpSettings settings, TlsFiles.Source tlsFiles, Supplier<Socket> sockets) {
         this.client = HttpClients.custom()
-                .setConnectionManager(pool(new OriginTrust(settings, servers), sockets))
+                .setConnectionManager(connectionPool(new OriginTrust(settings, tlsFiles), sockets))
                 .setRoutePlanner(new ProxyPlanner())
-                .setRequestExecutor(new RecordingExecutor())
+                .setRequestExecutor(new ConnectionRecordingExecutor())
                 .setRetryStrategy(new StaleConnectionRetry())
                 .evictIdleConnections(IDLE_MAX)
                 .disableRedirectHandling()
@@ -134,18 +134,18 @@ final class ApacheTransport implements HttpTransport {
                 .build();
     }
 
-    private static PoolingHttpClientConnectionManager pool(OriginTrust trust, Supplier<Socket> sockets) {
+    private static PoolingHttpClientConnectionManager connectionPool(OriginTrust trust, Supplier<Socket> sockets) {
         // The JDK's own check of host names rejects those with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.context(CURRENT.get().tlsPeer(host, port)),
+                        trust.context(CURRENT_EXCHANGE.get().tlsPeer(host, port)),
                         HostnameVerificationPolicy.CLIENT,
                         new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(
-                        proxy -> CURRENT.get().socksSocket().orElseGet(sockets),
+                        proxy -> CURRENT_EXCHANGE.get().socksSocket().orElseGet(sockets),
                         null,
-                        new CheckedAddresses(),
+                        new RouteAddressResolver(),
                         scheme -> "https".equals(scheme) ? tls : null),
                 PoolConcurrencyPolicy.STRICT,
                 PoolReusePolicy.LIFO,
@@ -185,10 +185,10 @@ final class ApacheTransport implements HttpTransport {
                 .setProtocolUpgradeEnabled(false)
                 .build());
         Exchange exchange = new Exchange(url, route);
-        CURRENT.set(exchange);
+        CURRENT_EXCHANGE.set(exchange);
         // The timeout applies to each read, so an origin could trickle its headers for ever.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        var unused = answered.orTimeout(timeout.plus(CONNECTING_MAX).toMillis(), TimeUnit.MILLISECONDS)
+        var unused = answered.orTimeout(timeout.plus(TOTAL_CONNECT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> request.cancel());
         try {
             HttpClientContext context = context(route);
@@ -205,18 +205,18 @@ final class ApacheTransport implements HttpTransport {
                 lines.computeIfAbsent(header.getName(), name -> new ArrayList<>())
                         .add(header.getValue() == null ? "" : header.getValue());
             }
-            OriginTrust.markIfAuthenticated(context.getSSLSession(), lines);
+            OriginTrust.restrictCachingIfClientCertified(context.getSSLSession(), lines);
             return new Response(
                     response.getCode(), lines, new ResponseBody(url, request, response.getEntity(), connection));
         } catch (OriginException e) {
             throw e;
         } catch (IOException e) {
-            throw explain(url, route, timeout, e);
+            throw toOriginException(url, route, timeout, e);
         } catch (IllegalStateException e) {
             throw OriginException.permanent(url + " cannot be downloaded: " + e.getMessage(), e);
         } finally {
             answered.complete(true);
-            CURRENT.remove();
+            CURRENT_EXCHANGE.remove();
         }
     }
 
@@ -255,7 +255,8 @@ final class ApacheTransport implements HttpTransport {
                                 : "; check its rules, or add the host to banyan.origin.no-proxy"));
     }
 
-    private static OriginException explain(HttpUrl url, Routes.Route route, Duration timeout, IOException failure) {
+    private static OriginException toOriginException(
+            HttpUrl url, Routes.Route route, Duration timeout, IOException failure) {
         if (failure instanceof SSLPeerUnverifiedException) {
             return OriginException.permanent(
                     "the certificate of " + url.authority() + " is not valid for that name: " + failure.getMessage(),
@@ -295,7 +296,7 @@ final class ApacheTransport implements HttpTransport {
             return new OriginException(
                     Kind.TIMEOUT,
                     url + " did not respond in time" + via.orElse("") + " (banyan.origin.first-byte-timeout is "
-                            + Durations.text(timeout) + ")",
+                            + Durations.format(timeout) + ")",
                     failure);
         }
         return OriginException.disconnected(url, failure);
@@ -311,10 +312,10 @@ final class ApacheTransport implements HttpTransport {
         client.close(CloseMode.IMMEDIATE);
     }
 
-    private static final class CheckedAddresses extends SystemDefaultDnsResolver {
+    private static final class RouteAddressResolver extends SystemDefaultDnsResolver {
         @Override
         public InetAddress[] resolve(String host) throws UnknownHostException {
-            return CURRENT.get().route.addresses().toArray(InetAddress[]::new);
+            return CURRENT_EXCHANGE.get().route.addresses().toArray(InetAddress[]::new);
         }
     }
 
@@ -325,11 +326,16 @@ final class ApacheTransport implements HttpTransport {
 
         @Override
         protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
-            return CURRENT.get().route.httpProxy().map(ApacheTransport::host).orElse(null);
+            return CURRENT_EXCHANGE
+                    .get()
+                    .route
+                    .httpProxy()
+                    .map(ApacheTransport::host)
+                    .orElse(null);
         }
     }
 
-    private static final class RecordingExecutor extends HttpRequestExecutor {
+    private static final class ConnectionRecordingExecutor extends HttpRequestExecutor {
         @Override
         public ClassicHttpResponse execute(
                 ClassicHttpRequest request,
@@ -338,7 +344,7 @@ final class ApacheTransport implements HttpTransport {
                 HttpContext context)
                 throws IOException, HttpException {
             if (!request.getMethod().equals("CONNECT")) {
-                CURRENT.get().connection = connection;
+                CURRENT_EXCHANGE.get().connection = connection;
             }
             return super.execute(request, connection, information, context);
         }
@@ -353,7 +359,7 @@ final class ApacheTransport implements HttpTransport {
         @Override
         public boolean retryRequest(HttpRequest request, IOException failure, int attempt, HttpContext context) {
             boolean wasClosed = failure instanceof NoHttpResponseException || failure instanceof SocketException;
-            return attempt == 1 && wasClosed && CURRENT.get().connection != null;
+            return attempt == 1 && wasClosed && CURRENT_EXCHANGE.get().connection != null;
         }
 
         @Override

@@ -20,25 +20,25 @@ final class CookieJar {
     private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
 
     /** The minimum that RFC 6265, 6.1 requires clients to store. */
-    private static final int COUNT_MAX = 50;
+    private static final int COOKIES_MAX = 50;
 
     private static final int LINE_CHARS_MAX = 4096;
 
     private final BasicCookieStore cookies = new BasicCookieStore();
 
     /** Loaded only when a server sets a cookie. */
-    private static final class Rules {
+    private static final class SpecHolder {
         static final CookieSpec SPEC = new RFC6265LaxSpec();
     }
 
     void store(HttpUrl url, List<String> lines) {
         for (String line : lines) {
-            if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COUNT_MAX) {
+            if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COOKIES_MAX) {
                 continue;
             }
             try {
-                for (Cookie cookie : Rules.SPEC.parse(new BasicHeader("Set-Cookie", line), origin(url))) {
-                    Rules.SPEC.validate(cookie, origin(url));
+                for (Cookie cookie : SpecHolder.SPEC.parse(new BasicHeader("Set-Cookie", line), origin(url))) {
+                    SpecHolder.SPEC.validate(cookie, origin(url));
                     cookies.addCookie(cookie);
                 }
             } catch (MalformedCookieException e) {
@@ -48,9 +48,9 @@ final class CookieJar {
         }
     }
 
-    Optional<String> header(HttpUrl url) {
+    Optional<String> cookieHeaderFor(HttpUrl url) {
         String line = cookies.getCookies().stream()
-                .filter(cookie -> !cookie.isExpired(Instant.now()) && Rules.SPEC.match(cookie, origin(url)))
+                .filter(cookie -> !cookie.isExpired(Instant.now()) && SpecHolder.SPEC.match(cookie, origin(url)))
                 .map(cookie -> cookie.getName() + "=" + cookie.getValue())
                 .collect(Collectors.joining("; "));
         return line.isEmpty() ? Optional.empty() : Optional.of(line);

@@ -43,7 +43,7 @@ public record HttpSettings(
             try {
                 ProxyUrls.parse(proxy);
             } catch (IllegalArgumentException e) {
-                throw section.bad(
+                throw section.invalid(
                         "proxy",
                         "must be a proxy such as \"http://proxy:3128\" or \"socks5://proxy:1080\", or \"none\"; "
                                 + e.getMessage());

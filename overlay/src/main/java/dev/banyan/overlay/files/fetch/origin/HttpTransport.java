@@ -12,7 +12,7 @@ public interface HttpTransport extends AutoCloseable {
     /** The body of a response. Reads fail with an {@link OriginException}. */
     abstract class Body extends BlockInputStream {
         /** Declares that the caller resumes the download if it stalls after the first byte, which allows a shorter read timeout. */
-        void resumable() {}
+        void markResumable() {}
 
         /** May be called from any thread, and makes a blocked read fail. */
         @Override

@@ -17,7 +17,7 @@ import java.util.Optional;
 public record OriginContent(
         OriginRequest request, Representation representation, Optional<Segment> segment, Optional<Target> target) {
     /** The result of {@link #bytes} if the origin does not state the length. */
-    public static final long UNKNOWN = -1;
+    public static final long UNKNOWN_LENGTH = -1;
 
     /**
      * A byte range of content that has a strong validator.
@@ -52,10 +52,10 @@ public record OriginContent(
                         .orElse(whole));
     }
 
-    /** The length of the content or segment, or {@link #UNKNOWN}. */
+    /** The length of the content or segment, or {@link #UNKNOWN_LENGTH}. */
     public long bytes() {
         return segment.isPresent()
                 ? segment.get().bytes()
-                : representation.length().orElse(UNKNOWN);
+                : representation.length().orElse(UNKNOWN_LENGTH);
     }
 }

@@ -31,7 +31,7 @@ public final class OriginException extends IOException {
 
     private final Kind kind;
     private final transient @Nullable ResponseHead response;
-    private final transient @Nullable HttpUrl location;
+    private final transient @Nullable HttpUrl redirectTarget;
 
     public OriginException(Kind kind, String message) {
         this(kind, message, null, null, null);
@@ -46,15 +46,15 @@ public final class OriginException extends IOException {
             @Nullable String message,
             @Nullable Throwable cause,
             @Nullable ResponseHead response,
-            @Nullable HttpUrl location) {
+            @Nullable HttpUrl redirectTarget) {
         super(message, cause);
         this.kind = kind;
         this.response = response;
-        this.location = location;
+        this.redirectTarget = redirectTarget;
     }
 
     /** The origin answered a request for {@code url} with a status other than the expected one. */
-    static OriginException refused(HttpUrl url, ResponseHead response) {
+    static OriginException unexpectedStatus(HttpUrl url, ResponseHead response) {
         boolean isElsewhere = !url.sharesCredentialsWith(response.url());
         String advice = switch (response.status()) {
             case 401, 403 ->
@@ -92,12 +92,12 @@ public final class OriginException extends IOException {
     }
 
     /** The same failure, which occurred at the target of a redirect. */
-    OriginException at(HttpUrl target) {
+    OriginException atRedirectTarget(HttpUrl target) {
         return new OriginException(kind, getMessage(), getCause(), response, target);
     }
 
     /** Returns the first {@code OriginException} in a chain of causes. */
-    public static Optional<OriginException> in(Throwable failure) {
+    public static Optional<OriginException> findIn(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof OriginException found) {
                 return Optional.of(found);
@@ -113,7 +113,7 @@ public final class OriginException extends IOException {
 
     /** All {@code WWW-Authenticate} lines of the response. */
     public List<String> challenges() {
-        return response == null ? List.of() : response.lines("WWW-Authenticate");
+        return response == null ? List.of() : response.headerLines("WWW-Authenticate");
     }
 
     public Optional<Duration> retryAfter() {
@@ -121,8 +121,8 @@ public final class OriginException extends IOException {
     }
 
     /** The redirect target at which the request failed, if that is another server. Can hold secrets. */
-    public Optional<URI> location() {
-        return Optional.ofNullable(location).map(HttpUrl::toUri);
+    public Optional<URI> redirectTarget() {
+        return Optional.ofNullable(redirectTarget).map(HttpUrl::toUri);
     }
 
     /** Whether a retry may succeed: there was no response, or its status was 408, 429 or 5xx. Never a failed certificate check. */
@@ -139,11 +139,11 @@ public final class OriginException extends IOException {
         return isOutage() && !isTimeout();
     }
 
-    public boolean isPlainHttp() {
+    public boolean isTlsUnsupported() {
         return kind == Kind.PLAIN_HTTP;
     }
 
-    public boolean isChanged() {
+    public boolean isContentChanged() {
         return kind == Kind.CHANGED;
     }
 }

@@ -47,7 +47,7 @@ public record OriginSettings(
                 segmentBytes,
                 reuseAuthorization,
                 http,
-                server -> tls.of(server).and(more.of(server)));
+                server -> tls.of(server).mergedWith(more.of(server)));
     }
 
     public static Optional<Path> directory(Section section, Optional<Path> stateDirectory) {

@@ -46,29 +46,32 @@ final class OriginTrust {
     /** Servers without files of their own share one context. */
     private static final int CONTEXTS_MAX = 64;
 
-    private record Loaded(List<Long> times, SSLContext context) {}
+    private record CachedContext(List<Long> times, SSLContext context) {}
 
     private final HttpSettings settings;
-    private final TlsFiles.Source servers;
-    private final Map<TlsFiles, Loaded> contexts = new BoundedMap<>(CONTEXTS_MAX);
+    private final TlsFiles.Source tlsFiles;
+    private final Map<TlsFiles, CachedContext> contexts = new BoundedMap<>(CONTEXTS_MAX);
 
-    OriginTrust(HttpSettings settings, TlsFiles.Source servers) {
+    OriginTrust(HttpSettings settings, TlsFiles.Source tlsFiles) {
         this.settings = settings;
-        this.servers = servers;
+        this.tlsFiles = tlsFiles;
     }
 
     /** @throws OriginException if the CA file cannot be used */
     synchronized SSLContext context(HttpUrl server) throws OriginException {
-        TlsFiles own = servers.of(server);
+        TlsFiles serverFiles = tlsFiles.of(server);
         List<Long> times = Stream.of(
-                        SYSTEM_BUNDLES, settings.caFile().stream().toList(), settings.caDirectories(), own.paths())
+                        SYSTEM_BUNDLES,
+                        settings.caFile().stream().toList(),
+                        settings.caDirectories(),
+                        serverFiles.paths())
                 .flatMap(List::stream)
                 .map(path -> Files.isReadable(path) ? path.toFile().lastModified() : -1)
                 .toList();
-        Loaded loaded = contexts.get(own);
+        CachedContext loaded = contexts.get(serverFiles);
         if (loaded == null || !times.equals(loaded.times())) {
-            loaded = new Loaded(times, load(server, own));
-            contexts.put(own, loaded);
+            loaded = new CachedContext(times, load(server, serverFiles));
+            contexts.put(serverFiles, loaded);
         }
         return loaded.context();
     }
@@ -77,18 +80,18 @@ final class OriginTrust {
      * Restricts the caching of a response for which the server requested a client certificate, a fact that no request header shows. The response is never
      * served without asking the origin, and only a digest or a strong ETag proves that all clients get the same bytes.
      */
-    static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {
+    static void restrictCachingIfClientCertified(@Nullable SSLSession session, Map<String, List<String>> headers) {
         if (session != null && session.getLocalCertificates() != null) {
             boolean hasStrongTag =
                     headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
             headers.computeIfAbsent("Cache-Control", name -> new ArrayList<>())
-                    .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.AUTHENTICATED));
+                    .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.CLIENT_CERTIFICATE_DIRECTIVE));
         }
     }
 
-    private SSLContext load(HttpUrl server, TlsFiles own) throws OriginException {
+    private SSLContext load(HttpUrl server, TlsFiles serverFiles) throws OriginException {
         Set<Certificate> trusted = new LinkedHashSet<>();
-        for (Path file : own.authorities()) {
+        for (Path file : serverFiles.authorities()) {
             try {
                 trusted.addAll(read(file));
             } catch (IOException e) {
@@ -123,8 +126,8 @@ final class OriginTrust {
             SSLContextBuilder context = SSLContextBuilder.create().loadTrustMaterial(store, null);
             // Only the JVM's default context reads this client certificate by itself.
             File keyStore = new File(System.getProperty("javax.net.ssl.keyStore", ""));
-            if (!own.clients().isEmpty()) {
-                context.loadKeyMaterial(clientKeys(server, own), NO_PASSWORD);
+            if (!serverFiles.clients().isEmpty()) {
+                context.loadKeyMaterial(clientKeys(server, serverFiles), NO_PASSWORD);
             } else if (keyStore.isFile()) {
                 char[] password =
                         System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
@@ -136,10 +139,11 @@ final class OriginTrust {
         }
     }
 
-    private static KeyStore clientKeys(HttpUrl server, TlsFiles own) throws GeneralSecurityException, IOException {
+    private static KeyStore clientKeys(HttpUrl server, TlsFiles serverFiles)
+            throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        for (TlsFiles.ClientCertificate client : own.clients()) {
+        for (TlsFiles.ClientCertificate client : serverFiles.clients()) {
             try {
                 store.setKeyEntry(
                         "client-" + store.size(),

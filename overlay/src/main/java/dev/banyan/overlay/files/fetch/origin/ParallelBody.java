@@ -32,14 +32,14 @@ final class ParallelBody extends HttpTransport.Body {
         this.requests = requests;
         this.resources = resources;
         this.nextOffset = offset;
-        request(new byte[resources.rangeBytes()]);
+        requestNextRange(new byte[resources.rangeBytes()]);
     }
 
     private long unrequestedBytes() {
         return requests.content().bytes() - nextOffset;
     }
 
-    private void request(byte[] memory) {
+    private void requestNextRange(byte[] memory) {
         int bytes = (int) Math.min(memory.length, unrequestedBytes());
         RangeBuffer buffer = new RangeBuffer(requests, memory, nextOffset, bytes);
         nextOffset += bytes;
@@ -66,7 +66,7 @@ final class ParallelBody extends HttpTransport.Body {
         if (first.isConsumed()) {
             ranges.remove();
             if (unrequestedBytes() > 0) {
-                request(first.memory());
+                requestNextRange(first.memory());
             } else {
                 resources.permits().release();
             }
@@ -74,7 +74,7 @@ final class ParallelBody extends HttpTransport.Body {
         while (ranges.size() < resources.connections()
                 && unrequestedBytes() > 0
                 && resources.permits().tryAcquire()) {
-            request(new byte[resources.rangeBytes()]);
+            requestNextRange(new byte[resources.rangeBytes()]);
         }
         return count;
     }

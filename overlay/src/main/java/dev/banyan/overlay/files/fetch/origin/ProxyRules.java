@@ -17,19 +17,19 @@ public final class ProxyRules {
     /** The value of {@code banyan.origin.proxy} that disables all proxies. */
     static final String NONE = "none";
 
-    private final String configured;
-    private final HostPatterns excluded;
+    private final String configuredProxy;
+    private final HostPatterns noProxyHosts;
     private final Map<String, String> environment;
 
     /**
-     * @param configured a proxy URL, {@link #NONE}, or empty to use the environment
-     * @param excluded hosts that are reached directly, in addition to those of {@code no_proxy}
+     * @param configuredProxy a proxy URL, {@link #NONE}, or empty to use the environment
+     * @param noProxyHosts hosts that are reached directly, in addition to those of {@code no_proxy}
      */
-    ProxyRules(String configured, List<String> excluded, Map<String, String> environment) {
-        this.configured = configured;
+    ProxyRules(String configuredProxy, List<String> noProxyHosts, Map<String, String> environment) {
+        this.configuredProxy = configuredProxy;
         this.environment = Map.copyOf(environment);
-        this.excluded = new HostPatterns(
-                Stream.concat(excluded.stream(), variable("no_proxy").stream()).toList());
+        this.noProxyHosts = new HostPatterns(Stream.concat(noProxyHosts.stream(), variable("no_proxy").stream())
+                .toList());
     }
 
     /**
@@ -38,11 +38,11 @@ public final class ProxyRules {
      * @throws OriginException if the environment names an unusable proxy
      */
     Optional<HttpUrl> proxyFor(HttpUrl url) throws OriginException {
-        if (configured.equals(NONE) || excluded.matches(url)) {
+        if (configuredProxy.equals(NONE) || noProxyHosts.matches(url)) {
             return Optional.empty();
         }
-        if (!configured.isEmpty()) {
-            return Optional.of(ProxyUrls.parse(configured));
+        if (!configuredProxy.isEmpty()) {
+            return Optional.of(ProxyUrls.parse(configuredProxy));
         }
         if (isLoopback(url)) {
             // As in Go and Java: a machine-wide proxy cannot reach this machine's loopback.
@@ -52,7 +52,7 @@ public final class ProxyRules {
         // all_proxy usually names a SOCKS proxy that is meant for other programs.
         Optional<String> proxy = variable(name).or(() -> variable("all_proxy").filter(all -> all.startsWith("http")));
         try {
-            return proxy.map(ProxyUrls::parse).or(() -> ofJvm(url));
+            return proxy.map(ProxyUrls::parse).or(() -> jvmProxyFor(url));
         } catch (IllegalArgumentException e) {
             throw OriginException.permanent(
                     "the environment variable " + name + " does not name an HTTP or SOCKS5 proxy: " + e.getMessage()
@@ -65,7 +65,7 @@ public final class ProxyRules {
         return ProxyUrls.variable(environment, name);
     }
 
-    private static Optional<HttpUrl> ofJvm(HttpUrl url) {
+    private static Optional<HttpUrl> jvmProxyFor(HttpUrl url) {
         ProxySelector selector = ProxySelector.getDefault();
         if (selector == null) {
             return Optional.empty();

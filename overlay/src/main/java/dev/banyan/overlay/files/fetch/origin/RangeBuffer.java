@@ -30,7 +30,7 @@ final class RangeBuffer {
     /** Downloads the range. {@link #read} reports any failure. */
     void download() {
         try (InputStream in = requests.open(offset, bytes)) {
-            opened(in);
+            registerBody(in);
             int filled = 0;
             while (filled < bytes) {
                 int count = in.read(memory, filled, bytes - filled);
@@ -38,21 +38,21 @@ final class RangeBuffer {
                     throw new EOFException("a range ended after " + filled + " of " + bytes + " bytes");
                 }
                 filled += count;
-                publish(filled);
+                setFilledBytes(filled);
             }
         } catch (IOException e) {
             fail(e);
         }
     }
 
-    private synchronized void opened(InputStream in) throws OriginException {
+    private synchronized void registerBody(InputStream in) throws OriginException {
         if (failure != null) {
             throw failure;
         }
         body = in;
     }
 
-    private synchronized void publish(int filled) {
+    private synchronized void setFilledBytes(int filled) {
         filledBytes = filled;
         if (filled == bytes) {
             // The connection returns to the pool, and must no longer be aborted.
@@ -102,7 +102,7 @@ final class RangeBuffer {
     synchronized void cancel() {
         fail(new ClosedChannelException());
         if (body != null) {
-            Origin.close(body);
+            OriginClient.close(body);
         }
     }
 }

@@ -33,18 +33,21 @@ final class RangeRequests {
     private final Representation expected;
     private final SharingRules rules;
     private final Routes routes;
-    private final Function<OriginRequest, RedirectChain> chains;
-    private volatile Optional<OriginContent.Target> redirect = Optional.empty();
+    private final Function<OriginRequest, RedirectChain> chainFactory;
+    private volatile Optional<OriginContent.Target> lastRedirectTarget = Optional.empty();
     private volatile boolean sendsIfRange = true;
     private volatile boolean isEndConfirmed;
 
     RangeRequests(
-            OriginContent content, SharingRules rules, Routes routes, Function<OriginRequest, RedirectChain> chains) {
+            OriginContent content,
+            SharingRules rules,
+            Routes routes,
+            Function<OriginRequest, RedirectChain> chainFactory) {
         this.content = content;
         this.expected = content.representation();
         this.rules = rules;
         this.routes = routes;
-        this.chains = chains;
+        this.chainFactory = chainFactory;
     }
 
     OriginContent content() {
@@ -60,26 +63,26 @@ final class RangeRequests {
         long offset =
                 position + content.segment().map(OriginContent.Segment::offset).orElse(0L);
         long end = offset + bytes;
-        JoinedParts.Requests parts = from -> find(new Span(from, OptionalInt.of((int) (end - from))))
+        MultiResponseBody.RangeRequester parts = from -> requestSpan(new Span(from, OptionalInt.of((int) (end - from))))
                 .orElseThrow(
                         () -> OriginException.permanent(content.request() + " did not return the requested range"));
-        return new JoinedParts(parts.from(offset), offset, end, parts);
+        return new MultiResponseBody(parts.requestFrom(offset), offset, end, parts);
     }
 
-    /** Opens the content from an offset to its end; see {@link Origin#open}. */
+    /** Opens the content from an offset to its end; see {@link OriginClient#open}. */
     InputStream openRest(long offset) throws OriginException {
-        OriginAnswer first = rest(offset);
+        OriginResponse first = requestRest(offset);
         return first.head().isWhole() && offset == 0
                 ? first.resumableBody()
-                : new JoinedParts(first, offset, expected.length().orElseThrow(), this::rest);
+                : new MultiResponseBody(first, offset, expected.length().orElseThrow(), this::requestRest);
     }
 
-    private OriginAnswer rest(long offset) throws OriginException {
+    private OriginResponse requestRest(long offset) throws OriginException {
         // Without a length, a part that ends early could not be distinguished from the complete remainder.
         boolean isProvable =
                 expected.identity().isPresent() && offset <= expected.length().orElse(0);
         for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
-            Optional<OriginAnswer> answer = find(new Span(offset, OptionalInt.empty()));
+            Optional<OriginResponse> answer = requestSpan(new Span(offset, OptionalInt.empty()));
             if (answer.isPresent()) {
                 return answer.get();
             }
@@ -88,24 +91,24 @@ final class RangeRequests {
     }
 
     /** Returns a response that has the first byte of the span; empty if the origin sends something else. */
-    private Optional<OriginAnswer> find(Span span) throws OriginException {
-        Optional<OriginAnswer> answer = sendIfKnown(redirect, span);
+    private Optional<OriginResponse> requestSpan(Span span) throws OriginException {
+        Optional<OriginResponse> answer = trySendTo(lastRedirectTarget, span);
         if (answer.isPresent()) {
             return answer;
         }
         OriginRequest request = content.request();
         try {
-            answer = send(new OriginContent.Target(request, routes.toRequested(request.url())), span);
+            answer = send(new OriginContent.Target(request, routes.routeForClientUrl(request.url())), span);
         } catch (OriginException e) {
             if (e.isTimeout() || ResponseHead.isTransient(e.status())) {
                 throw e;
             }
-            return Optional.of(sendIfKnown(content.target(), span).orElseThrow(() -> e));
+            return Optional.of(trySendTo(content.target(), span).orElseThrow(() -> e));
         }
-        return answer.isPresent() ? answer : sendIfKnown(content.target(), span);
+        return answer.isPresent() ? answer : trySendTo(content.target(), span);
     }
 
-    private Optional<OriginAnswer> sendIfKnown(Optional<OriginContent.Target> target, Span span)
+    private Optional<OriginResponse> trySendTo(Optional<OriginContent.Target> target, Span span)
             throws OriginException {
         try {
             return target.isPresent() ? send(target.get(), span) : Optional.empty();
@@ -118,7 +121,7 @@ final class RangeRequests {
         }
     }
 
-    private Optional<OriginAnswer> send(OriginContent.Target target, Span span) throws OriginException {
+    private Optional<OriginResponse> send(OriginContent.Target target, Span span) throws OriginException {
         Map<String, String> headers = new TreeMap<>(
                 span.bytes().isPresent()
                         ? SharingRules.rangeHeaders(
@@ -127,12 +130,12 @@ final class RangeRequests {
         if (!sendsIfRange) {
             headers.remove("If-Range");
         }
-        OriginAnswer answer = get(target, headers);
+        OriginResponse answer = get(target, headers);
         ResponseHead head = answer.head();
         boolean isPartial = head.status() == ResponseHead.PARTIAL_CONTENT;
         Representation found = rules.describe(content.request(), head);
-        if (expected.isSameAs(found) && covers(head, span) && (!isPartial || isDelimited(answer, found))) {
-            redirect = answer.targetOf(content.request());
+        if (expected.isSameAs(found) && covers(head, span) && (!isPartial || confirmLength(answer, found))) {
+            lastRedirectTarget = answer.redirectTargetOf(content.request());
             return Optional.of(answer);
         }
         answer.close();
@@ -144,11 +147,11 @@ final class RangeRequests {
         if (isPartial || head.isWhole() || head.status() == ResponseHead.RANGE_NOT_SATISFIABLE) {
             return Optional.empty();
         }
-        throw OriginException.refused(content.request().url(), head);
+        throw OriginException.unexpectedStatus(content.request().url(), head);
     }
 
-    private OriginAnswer get(OriginContent.Target target, Map<String, String> headers) throws OriginException {
-        return chains.apply(target.request()).follow("GET", headers, target.route());
+    private OriginResponse get(OriginContent.Target target, Map<String, String> headers) throws OriginException {
+        return chainFactory.apply(target.request()).follow("GET", headers, target.route());
     }
 
     private boolean covers(ResponseHead head, Span span) {
@@ -168,18 +171,18 @@ final class RangeRequests {
      * Returns whether the extent of a 206 response can be trusted. A chunked 206 could hold the whole file, and a 206 without a total length could
      * belong to a longer file. One request for the last byte rules out both before wrong bytes are delivered. Closes {@code part} on an exception.
      */
-    private boolean isDelimited(OriginAnswer part, Representation found) throws OriginException {
+    private boolean confirmLength(OriginResponse part, Representation found) throws OriginException {
         if (isEndConfirmed
                 || (part.contentLength().isPresent() && found.length().isPresent())) {
             return true;
         }
         OriginRequest request = content.request();
         long length = expected.length().orElseThrow();
-        try (OriginAnswer last = get(
-                part.targetOf(request).orElseGet(() -> new OriginContent.Target(request, part.route())),
+        try (OriginResponse last = get(
+                part.redirectTargetOf(request).orElseGet(() -> new OriginContent.Target(request, part.route())),
                 Map.of("Range", "bytes=" + (length - 1) + "-"))) {
             if (ResponseHead.isTransient(last.status())) {
-                throw OriginException.refused(request.url(), last.head());
+                throw OriginException.unexpectedStatus(request.url(), last.head());
             }
             Optional<BodyExtent> tail = BodyExtent.of(last.head())
                     .filter(extent -> extent.end() == length && !last.head().isWhole());

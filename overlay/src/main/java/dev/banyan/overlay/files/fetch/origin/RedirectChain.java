@@ -24,15 +24,15 @@ final class RedirectChain {
     private static final Logger LOG = LoggerFactory.getLogger(RedirectChain.class);
 
     private static final int REDIRECTS_MAX = 10;
-    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-    private static final Set<Integer> KEEPING_METHOD = Set.of(307, 308);
+    private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
+    private static final Set<Integer> METHOD_PRESERVING_STATUSES = Set.of(307, 308);
     private static final String AUTHORIZATION = "Authorization";
     /**
      * Headers that follow any redirect. They hold no secret, and the final server needs them to choose the response.
      */
-    private static final List<String> FORWARDED = List.of("Accept", "Range", "If-Range", "User-Agent");
+    private static final List<String> FORWARDED_HEADERS = List.of("Accept", "Range", "If-Range", "User-Agent");
     /** Headers that a client cannot set. They belong to the connection, or would address another resource. */
-    private static final Set<String> RESERVED =
+    private static final Set<String> RESERVED_HEADERS =
             Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "keep-alive", "trailer");
 
     private final HttpTransport transport;
@@ -74,52 +74,53 @@ final class RedirectChain {
     }
 
     /** Continues the chain of a redirect that was not followed. */
-    OriginAnswer resume(OriginAnswer redirect, String method, Map<String, String> extra) throws OriginException {
+    OriginResponse resume(OriginResponse redirect, String method, Map<String, String> extraHeaders)
+            throws OriginException {
         responses.addAll(redirect.responses());
-        return follow(method, extra, redirect.route());
+        return follow(method, extraHeaders, redirect.route());
     }
 
     /** Like {@link #follow} with POST. Redirects other than 307 and 308 continue with GET. */
-    OriginAnswer post(byte[] content, Map<String, String> extra) throws OriginException {
+    OriginResponse post(byte[] content, Map<String, String> extraHeaders) throws OriginException {
         body = Optional.of(content);
-        return follow("GET", extra);
+        return follow("GET", extraHeaders);
     }
 
     /** Sends a client's own request and follows redirects. */
-    OriginAnswer follow(String method, Map<String, String> extra) throws OriginException {
-        return follow(method, extra, routes.toRequested(request.url()));
+    OriginResponse follow(String method, Map<String, String> extraHeaders) throws OriginException {
+        return follow(method, extraHeaders, routes.routeForClientUrl(request.url()));
     }
 
     /**
      * Sends the request and follows redirects.
      *
-     * @param extra range and preconditions, for every server of the chain
+     * @param extraHeaders range and preconditions, for every server of the chain
      * @param first the route to the requested URL
      */
-    OriginAnswer follow(String method, Map<String, String> extra, Routes.Route first) throws OriginException {
+    OriginResponse follow(String method, Map<String, String> extraHeaders, Routes.Route first) throws OriginException {
         requireValidHeaders();
         HttpUrl url = request.url();
         Routes.Route route = first;
         for (ResponseHead redirect : responses) {
-            cookies.store(redirect.url(), redirect.lines("Set-Cookie"));
-            url = next(redirect.url(), redirect.header("Location").orElseThrow());
+            cookies.store(redirect.url(), redirect.headerLines("Set-Cookie"));
+            url = resolveRedirect(redirect.url(), redirect.header("Location").orElseThrow());
         }
         while (responses.size() <= REDIRECTS_MAX) {
-            OriginAnswer answer;
+            OriginResponse answer;
             try {
-                route = responses.isEmpty() ? first : routes.toNamed(url, route);
-                answer = send(method, url, extra, route);
+                route = responses.isEmpty() ? first : routes.routeForServerNamedUrl(url, route);
+                answer = send(method, url, extraHeaders, route);
             } catch (OriginException e) {
-                throw request.url().sharesCredentialsWith(url) ? e : e.at(url);
+                throw request.url().sharesCredentialsWith(url) ? e : e.atRedirectTarget(url);
             }
             Optional<String> location = answer.header("Location");
-            if (!REDIRECTS.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
+            if (!REDIRECT_STATUSES.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
                 return answer;
             }
             answer.close();
-            body = KEEPING_METHOD.contains(answer.status()) ? body : Optional.empty();
+            body = METHOD_PRESERVING_STATUSES.contains(answer.status()) ? body : Optional.empty();
             cookies.store(url, answer.headers("Set-Cookie"));
-            url = next(url, location.get());
+            url = resolveRedirect(url, location.get());
         }
         throw OriginException.permanent(
                 request + " is redirected more than " + REDIRECTS_MAX + " times, perhaps in a loop");
@@ -132,7 +133,7 @@ final class RedirectChain {
                 // The name is not shown: a misplaced colon can make a token part of it.
                 throw OriginException.permanent("a header name contains a space or a delimiter; correct it");
             }
-            if (RESERVED.contains(name.toLowerCase(Locale.ROOT))) {
+            if (RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                 throw OriginException.permanent("the header '" + name + "' cannot be set; omit it");
             }
             if (header.getValue().chars().anyMatch(character -> character < ' ' && character != '\t')) {
@@ -141,7 +142,7 @@ final class RedirectChain {
         }
     }
 
-    private static HttpUrl next(HttpUrl url, String location) throws OriginException {
+    private static HttpUrl resolveRedirect(HttpUrl url, String location) throws OriginException {
         HttpUrl target;
         try {
             target = url.resolve(location);
@@ -154,7 +155,7 @@ final class RedirectChain {
         return target;
     }
 
-    private OriginAnswer send(String method, HttpUrl url, Map<String, String> extra, Routes.Route route)
+    private OriginResponse send(String method, HttpUrl url, Map<String, String> extraHeaders, Routes.Route route)
             throws OriginException {
         Map<String, String> ofClient = clientHeaders(url, route);
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -163,12 +164,12 @@ final class RedirectChain {
         // Content that is compressed on the way would not match its digest or its byte ranges.
         headers.put("Accept-Encoding", "identity");
         headers.putAll(ofClient);
-        headers.putAll(extra);
+        headers.putAll(extraHeaders);
         HttpTransport.Response response =
                 transport.send(body.isPresent() ? "POST" : method, url, headers, body, route, timeout);
         ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
-        responses.add(headers.containsKey("Range") ? head.toRangeRequest() : head);
-        return new OriginAnswer(responses, route, response.body());
+        responses.add(headers.containsKey("Range") ? head.asRangeResponse() : head);
+        return new OriginResponse(responses, route, response.body());
     }
 
     private Map<String, String> clientHeaders(HttpUrl url, Routes.Route route) {
@@ -181,14 +182,14 @@ final class RedirectChain {
         url.credentials()
                 .or(() -> isRequestedServer ? request.url().credentials() : Optional.empty())
                 .or(() -> mayLogIn ? logins.apply(url.bareHost()) : Optional.empty())
-                .ifPresent(login -> headers.put(AUTHORIZATION, Origin.basicAuthorization(login)));
+                .ifPresent(login -> headers.put(AUTHORIZATION, OriginClient.basicAuthorization(login)));
         if (isRequestedServer) {
             headers.putAll(request.headers());
         } else {
-            FORWARDED.forEach(name ->
+            FORWARDED_HEADERS.forEach(name ->
                     Optional.ofNullable(request.headers().get(name)).ifPresent(value -> headers.put(name, value)));
         }
-        cookies.header(url).ifPresent(line -> headers.merge("Cookie", line, (own, set) -> own + "; " + set));
+        cookies.cookieHeaderFor(url).ifPresent(line -> headers.merge("Cookie", line, (own, set) -> own + "; " + set));
         return headers;
     }
 }

@@ -28,12 +28,12 @@ final class ResponseBody extends HttpTransport.Body {
     private final Cancellable request;
     private final InputStream content;
     private final HttpClientConnection connection;
-    private final ReentrantLock reading = new ReentrantLock();
+    private final ReentrantLock readLock = new ReentrantLock();
     /** Negative if the length is unknown. */
     private long remainingBytes;
 
     private boolean hasStarted;
-    private boolean shortensTimeout;
+    private boolean stallTimeoutPending;
     /** Once this is set, the connection may serve another request. */
     private volatile boolean ended;
 
@@ -49,19 +49,19 @@ final class ResponseBody extends HttpTransport.Body {
     }
 
     @Override
-    void resumable() {
-        shortensTimeout = true;
+    void markResumable() {
+        stallTimeoutPending = true;
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws OriginException {
-        reading.lock();
+        readLock.lock();
         try {
             int count = content.read(into, offset, length);
             if (count < 0) {
                 ended = true;
-            } else if (shortensTimeout && !ended) {
-                shortensTimeout = false;
+            } else if (stallTimeoutPending && !ended) {
+                stallTimeoutPending = false;
                 connection.setSocketTimeout(STALL_TIMEOUT);
             }
             hasStarted = true;
@@ -78,17 +78,17 @@ final class ResponseBody extends HttpTransport.Body {
             }
             throw OriginException.disconnected(url, e);
         } finally {
-            reading.unlock();
+            readLock.unlock();
         }
     }
 
     @Override
     public void close() {
-        if (reading.tryLock()) {
+        if (readLock.tryLock()) {
             try {
                 drain();
             } finally {
-                reading.unlock();
+                readLock.unlock();
             }
         }
         if (!ended) {

@@ -13,33 +13,33 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Retries {
     /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
-    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(2);
+    private static final Duration UNREACHABLE_RETRY_TIME = Duration.ofSeconds(2);
     /** The time limit before the first byte, for a server that answers 429 or 5xx without Retry-After. */
-    private static final Duration OVERLOADED_MAX = Duration.ofSeconds(10);
+    private static final Duration OVERLOADED_RETRY_TIME = Duration.ofSeconds(10);
 
-    private static final Duration INTERRUPTED_MAX = Duration.ofMinutes(1);
+    private static final Duration MID_DOWNLOAD_RETRY_TIME = Duration.ofMinutes(1);
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final Duration retryAfterMax;
-    private final boolean reportsEarly;
-    private long position = -1;
+    private final boolean failsFastBeforeFirstByte;
+    private long receivedBytes = -1;
     /** The time of the last progress, or of the first failure. */
     private long sinceNanos;
 
     private int failures;
 
-    private Retries(Duration retryAfterMax, boolean reportsEarly) {
+    private Retries(Duration retryAfterMax, boolean failsFastBeforeFirstByte) {
         this.retryAfterMax = retryAfterMax;
-        this.reportsEarly = reportsEarly;
+        this.failsFastBeforeFirstByte = failsFastBeforeFirstByte;
     }
 
     /** Returns a node's policy. Before the first byte it gives up soon, so that the client sees the outage and decides how long to wait. */
-    public static Retries ofNode() {
-        return new Retries(INTERRUPTED_MAX, true);
+    public static Retries forNode() {
+        return new Retries(MID_DOWNLOAD_RETRY_TIME, true);
     }
 
     /** Returns a client's policy, which obeys {@code Retry-After} for up to this time without progress. */
-    public static Retries upTo(Duration retryAfterMax) {
+    public static Retries forClient(Duration retryAfterMax) {
         return new Retries(retryAfterMax, false);
     }
 
@@ -48,9 +48,9 @@ public final class Retries {
      *
      * @param nowNanos monotonic time
      */
-    public synchronized void advanced(long bytes, long nowNanos) {
-        if (bytes > position) {
-            position = bytes;
+    public synchronized void recordProgress(long bytes, long nowNanos) {
+        if (bytes > receivedBytes) {
+            receivedBytes = bytes;
             sinceNanos = nowNanos;
             failures = 0;
         }
@@ -62,30 +62,32 @@ public final class Retries {
      * @param bytes the number of bytes that have arrived
      * @param nowNanos monotonic time
      */
-    public Optional<Duration> after(OriginException failure, long bytes, long nowNanos) {
+    public Optional<Duration> delayAfterFailure(OriginException failure, long bytes, long nowNanos) {
         return failure.isWorthRetrying()
-                ? afterOutage(failure.status() > 0, failure.retryAfter(), bytes, nowNanos)
+                ? delayAfterOutage(failure.status() > 0, failure.retryAfter(), bytes, nowNanos)
                 : Optional.empty();
     }
 
     /**
-     * As {@link #after}, for a transient failure.
+     * As {@link #delayAfterFailure}, for a transient failure.
      *
      * @param answered whether the origin sent a status
      */
-    public synchronized Optional<Duration> afterOutage(
+    public synchronized Optional<Duration> delayAfterOutage(
             boolean answered, Optional<Duration> retryAfter, long bytes, long nowNanos) {
-        advanced(bytes, nowNanos);
+        recordProgress(bytes, nowNanos);
         Duration waited = Duration.ofNanos(nowNanos - sinceNanos);
         Duration backOff = Duration.ofNanos(BACKOFF.delayNanos(failures++));
-        boolean isEarly = reportsEarly && bytes == 0;
+        boolean isEarly = failsFastBeforeFirstByte && bytes == 0;
         if (retryAfter.isPresent()) {
             Duration wait = retryAfter.get().compareTo(backOff) > 0 ? retryAfter.get() : backOff;
-            boolean fits = waited.plus(wait).compareTo(isEarly ? UNREACHABLE_MAX : retryAfterMax) <= 0;
+            boolean fits = waited.plus(wait).compareTo(isEarly ? UNREACHABLE_RETRY_TIME : retryAfterMax) <= 0;
             return fits ? Optional.of(wait) : Optional.empty();
         }
-        Duration limit = answered && !isEarly ? OVERLOADED_MAX : UNREACHABLE_MAX;
-        return waited.compareTo(bytes > 0 ? INTERRUPTED_MAX : limit) < 0 ? Optional.of(backOff) : Optional.empty();
+        Duration limit = answered && !isEarly ? OVERLOADED_RETRY_TIME : UNREACHABLE_RETRY_TIME;
+        return waited.compareTo(bytes > 0 ? MID_DOWNLOAD_RETRY_TIME : limit) < 0
+                ? Optional.of(backOff)
+                : Optional.empty();
     }
 
     /** Blocks this thread; an interrupt ends the wait with an exception. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public final class Routes {
     /** Metadata services outside the link-local ranges: AWS and Google Cloud over IPv6, and Alibaba Cloud. */
-    private static final List<String> METADATA =
+    private static final List<String> METADATA_ADDRESSES =
             List.of("fd00:ec2:0:0:0:0:0:254", "fd20:ce:0:0:0:0:0:254", "100.100.100.200");
 
     @FunctionalInterface
@@ -52,18 +52,19 @@ public final class Routes {
         this.settings = settings;
     }
 
-    Route toRequested(HttpUrl url) throws OriginException {
-        return to(url, true);
+    Route routeForClientUrl(HttpUrl url) throws OriginException {
+        return checkedRoute(url, true);
     }
 
     /** The route to a URL that the server behind {@code from} named, in a redirect or an authentication challenge. */
-    Route toNamed(HttpUrl url, Route from) throws OriginException {
-        return to(url, from.isPrivate() || settings.privateRedirectHosts().matches(url));
+    Route routeForServerNamedUrl(HttpUrl url, Route from) throws OriginException {
+        return checkedRoute(
+                url, from.isPrivate() || settings.privateRedirectHosts().matches(url));
     }
 
-    private Route to(HttpUrl url, boolean mayBePrivate) throws OriginException {
+    private Route checkedRoute(HttpUrl url, boolean mayBePrivate) throws OriginException {
         Optional<HttpUrl> proxy = settings.proxies().proxyFor(url);
-        List<InetAddress> addresses = proxy.isPresent() ? knownWithoutDns(url) : resolve(url, "the host ");
+        List<InetAddress> addresses = proxy.isPresent() ? addressesWithoutDns(url) : resolve(url, "the host ");
         boolean isAllowed = settings.linkLocalHosts().contains(url.host())
                 || settings.linkLocalHosts().contains(url.bareHost());
         if (!isAllowed && addresses.stream().anyMatch(Routes::isMetadata)) {
@@ -81,7 +82,7 @@ public final class Routes {
     }
 
     /** Returns the addresses that need no DNS lookup. Behind a proxy, lookups of outside names often fail only after a long timeout. */
-    private List<InetAddress> knownWithoutDns(HttpUrl url) throws OriginException {
+    private List<InetAddress> addressesWithoutDns(HttpUrl url) throws OriginException {
         if (url.hasLiteralHost()) {
             return resolve(url, "the host ");
         }
@@ -101,7 +102,7 @@ public final class Routes {
     }
 
     /** The IPv4 address that a NAT64 gateway would connect to (64:ff9b::/96); any other address unchanged. */
-    private static InetAddress translated(InetAddress address) {
+    private static InetAddress unwrapNat64(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (!address.getHostAddress().startsWith("64:ff9b:0:0:0:0:")) {
             return address;
@@ -114,12 +115,12 @@ public final class Routes {
     }
 
     private static boolean isMetadata(InetAddress original) {
-        InetAddress address = translated(original);
-        return address.isLinkLocalAddress() || METADATA.contains(address.getHostAddress());
+        InetAddress address = unwrapNat64(original);
+        return address.isLinkLocalAddress() || METADATA_ADDRESSES.contains(address.getHostAddress());
     }
 
     static boolean isPrivate(InetAddress original) {
-        InetAddress address = translated(original);
+        InetAddress address = unwrapNat64(original);
         int first = address.getAddress()[0] & 0xff;
         int second = address.getAddress()[1] & 0xff;
         // fc00::/7; 0.0.0.0/8 and carrier-grade NAT, 100.64.0.0/10. Local NAT64 is 64:ff9b:1::/48.

@@ -24,17 +24,17 @@ final class SocksSocket extends Socket {
     static final String SCHEME = ProxyUrls.SOCKS_SCHEME;
 
     private static final int VERSION = 5;
-    private static final int ANONYMOUS = 0;
-    private static final int PASSWORD = 2;
+    private static final int AUTH_NONE = 0;
+    private static final int AUTH_PASSWORD = 2;
     private static final int PASSWORD_VERSION = 1;
-    private static final int CONNECT = 1;
-    private static final int IPV4 = 1;
-    private static final int NAME = 3;
-    private static final int IPV6 = 4;
+    private static final int COMMAND_CONNECT = 1;
+    private static final int ADDRESS_IPV4 = 1;
+    private static final int ADDRESS_DOMAIN = 3;
+    private static final int ADDRESS_IPV6 = 4;
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
     private static final int FIELD_BYTES_MAX = 255;
-    private static final int NOT_ALLOWED = 2;
+    private static final int REPLY_NOT_ALLOWED = 2;
 
     private final HttpUrl proxy;
     private final HttpUrl target;
@@ -72,13 +72,13 @@ final class SocksSocket extends Socket {
         getOutputStream()
                 .write(
                         login.isPresent()
-                                ? new byte[] {VERSION, 2, ANONYMOUS, PASSWORD}
-                                : new byte[] {VERSION, 1, ANONYMOUS});
+                                ? new byte[] {VERSION, 2, AUTH_NONE, AUTH_PASSWORD}
+                                : new byte[] {VERSION, 1, AUTH_NONE});
         if (in.readUnsignedByte() != VERSION) {
             throw failure(Kind.PERMANENT, "does not support SOCKS5; check banyan.origin.proxy or https_proxy");
         }
         int method = in.readUnsignedByte();
-        if (method != ANONYMOUS && !(method == PASSWORD && login.isPresent() && logIn(in, login.get()))) {
+        if (method != AUTH_NONE && !(method == AUTH_PASSWORD && login.isPresent() && logIn(in, login.get()))) {
             throw failure(
                     Kind.PERMANENT, "denied access; check the user and password in banyan.origin.proxy or https_proxy");
         }
@@ -97,14 +97,14 @@ final class SocksSocket extends Socket {
 
     private void requestConnection() throws IOException {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
-        message.writeBytes(new byte[] {VERSION, CONNECT, 0});
+        message.writeBytes(new byte[] {VERSION, COMMAND_CONNECT, 0});
         if (target.hasLiteralHost()) {
             byte[] address =
                     Routes.Resolver.SYSTEM.addresses(target.bareHost()).get(0).getAddress();
-            message.write(address.length == IPV4_BYTES ? IPV4 : IPV6);
+            message.write(address.length == IPV4_BYTES ? ADDRESS_IPV4 : ADDRESS_IPV6);
             message.writeBytes(address);
         } else {
-            message.write(NAME);
+            message.write(ADDRESS_DOMAIN);
             writeField(message, target.host());
         }
         new DataOutputStream(message).writeShort(target.port());
@@ -114,7 +114,7 @@ final class SocksSocket extends Socket {
     private void readReply(DataInputStream in) throws IOException {
         in.skipNBytes(1);
         int reply = in.readUnsignedByte();
-        if (reply == NOT_ALLOWED) {
+        if (reply == REPLY_NOT_ALLOWED) {
             throw failure(
                     Kind.PERMANENT,
                     "forbids the connection; check its rules, or add the host to banyan.origin.no-proxy");
@@ -124,9 +124,9 @@ final class SocksSocket extends Socket {
         }
         in.skipNBytes(1);
         long addressBytes = switch (in.readUnsignedByte()) {
-            case IPV4 -> IPV4_BYTES;
-            case IPV6 -> IPV6_BYTES;
-            case NAME -> in.readUnsignedByte();
+            case ADDRESS_IPV4 -> IPV4_BYTES;
+            case ADDRESS_IPV6 -> IPV6_BYTES;
+            case ADDRESS_DOMAIN -> in.readUnsignedByte();
             default -> throw failure(Kind.PERMANENT, "sent a malformed reply");
         };
         in.skipNBytes(addressBytes + Short.BYTES);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) {
     /** The {@code Cache-Control} line that is added to a response for which a client certificate was presented. */
-    public static final String AUTHENTICATED = "client-certificate";
+    public static final String CLIENT_CERTIFICATE_DIRECTIVE = "client-certificate";
 
     public static final TlsFiles NONE = new TlsFiles(List.of(), List.of());
 
@@ -38,7 +38,7 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
             String name = OperatingSystem.current() == OperatingSystem.WINDOWS
                     ? server.authority().replace(":", "")
                     : server.authority();
-            return root.map(path -> in(path.resolve(name))).orElse(NONE);
+            return root.map(path -> findIn(path.resolve(name))).orElse(NONE);
         }
     }
 
@@ -48,7 +48,7 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
     }
 
     /** Finds CAs ({@code *.crt}) and client certificates ({@code *.cert}, {@code *.key}) in a directory, if it can be listed. */
-    public static TlsFiles in(Path directory) {
+    public static TlsFiles findIn(Path directory) {
         String[] listed = directory.toFile().list();
         List<String> names = Stream.of(listed == null ? new String[0] : listed)
                 .filter(name -> !Files.isDirectory(directory.resolve(name)))
@@ -68,7 +68,7 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
         return new TlsFiles(authorities, clients);
     }
 
-    public TlsFiles and(TlsFiles other) {
+    public TlsFiles mergedWith(TlsFiles other) {
         return new TlsFiles(
                 Stream.concat(authorities.stream(), other.authorities.stream())
                         .distinct()

@@ -54,7 +54,7 @@ public final class FileOrder {
      * @param millis its clock reading; 0 if it has none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
-    public List<Key> announced(Key key, String group, long millis) {
+    public List<Key> recordAnnouncement(Key key, String group, long millis) {
         ReleaseStamp stamp = new ReleaseStamp(millis, key.transfer());
         List<Key> superseded = new ArrayList<>();
         // A transfer with an outcome is announced again, as after a restart, so its arrival says nothing about its
@@ -82,7 +82,7 @@ public final class FileOrder {
     }
 
     /** The transfer is no longer on offer. Its outcome is kept, because it may be announced again. */
-    public void ended(Key key) {
+    public void recordOfferEnded(Key key) {
         offers.remove(key);
     }
 

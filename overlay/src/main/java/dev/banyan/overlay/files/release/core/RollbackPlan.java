@@ -33,30 +33,35 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         }
         List<String> selected = filter(survey.members(), member -> selection.isEmpty() || selection.contains(member));
         List<String> running =
-                filter(selected, member -> survey.of(member).current().isPresent());
+                filter(selected, member -> survey.historyOf(member).current().isPresent());
         VersionId version = digits.isPresent()
-                ? named(name, survey, digits.get())
-                : predecessor(name, survey, running.stream().map(survey::of).toList());
+                ? versionWithPrefix(name, survey, digits.get())
+                : predecessorOfLatest(
+                        name, survey, running.stream().map(survey::historyOf).toList());
         return new RollbackPlan(
                 version,
                 offer(survey, version, !selection.isEmpty(), running.isEmpty()),
                 running.isEmpty()
                         ? List.of()
-                        : filter(selected, member -> survey.of(member).current().isEmpty()),
-                filter(running, member -> currentOf(survey.of(member)).id().equals(version)));
+                        : filter(
+                                selected,
+                                member -> survey.historyOf(member).current().isEmpty()),
+                filter(
+                        running,
+                        member -> currentOf(survey.historyOf(member)).id().equals(version)));
     }
 
     /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would go back a second time. */
-    public static boolean isRolledBack(VersionSurvey survey, List<String> selection) {
-        List<History> running = survey.members().stream()
+    public static boolean isAlreadyRolledBack(VersionSurvey survey, List<String> selection) {
+        List<VersionHistory> running = survey.members().stream()
                 .filter(member -> selection.isEmpty() || selection.contains(member))
-                .map(survey::of)
+                .map(survey::historyOf)
                 .filter(history -> history.current().isPresent())
                 .toList();
         if (running.isEmpty()) {
             return false;
         }
-        ReleaseStamp current = lastRelease(survey, latest(survey, running));
+        ReleaseStamp current = lastReleaseStamp(survey, latestCurrentVersion(survey, running));
         return running.stream()
                 .flatMap(history -> history.versions().stream())
                 .anyMatch(version -> version.released().isAfter(current));
@@ -67,12 +72,13 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
      *
      * @param isNamed whether the user has named the version, rather than asked to undo the latest release
      */
-    public List<String> bystanders(VersionSurvey survey, boolean isNamed) {
-        List<String> running =
-                filter(survey.members(), member -> survey.of(member).current().isPresent());
+    public List<String> unintendedMembers(VersionSurvey survey, boolean isNamed) {
+        List<String> running = filter(
+                survey.members(), member -> survey.historyOf(member).current().isPresent());
         VersionId concerned = isNamed
                 ? version
-                : latest(survey, running.stream().map(survey::of).toList());
+                : latestCurrentVersion(
+                        survey, running.stream().map(survey::historyOf).toList());
         if (survey.versions().anyMatch(one -> one.id().matches(concerned) && one.forAll())) {
             return List.of();
         }
@@ -80,12 +86,12 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 running,
                 member -> !unchanged.contains(member)
                         && (isNamed
-                                ? survey.of(member).find(concerned).isEmpty()
-                                : !currentOf(survey.of(member)).id().equals(concerned)));
+                                ? survey.historyOf(member).find(concerned).isEmpty()
+                                : !currentOf(survey.historyOf(member)).id().equals(concerned)));
     }
 
     /** The result of a member as it counts for this rollback; empty if it does not count. */
-    public Optional<MemberState> count(String member, MemberState reported) {
+    public Optional<MemberState> countedState(String member, MemberState reported) {
         return reported instanceof MemberState.Verified || !unaffected.contains(member)
                 ? Optional.of(reported)
                 : Optional.empty();
@@ -95,14 +101,15 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         return members.stream().filter(test).toList();
     }
 
-    private static Version currentOf(History history) {
+    private static VersionCopy currentOf(VersionHistory history) {
         return history.current().orElseThrow();
     }
 
-    private static VersionId named(String name, VersionSurvey survey, String digits) throws RollbackRefusedException {
+    private static VersionId versionWithPrefix(String name, VersionSurvey survey, String digits)
+            throws RollbackRefusedException {
         String prefix = digits.toLowerCase(Locale.ROOT);
         List<VersionId> found = survey.versions()
-                .map(Version::id)
+                .map(VersionCopy::id)
                 .filter(id -> id.startsWith(prefix))
                 .distinct()
                 .toList();
@@ -117,13 +124,13 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /** The version that the latest release replaced on most of the members that run it; in a tie, the oldest version. */
-    private static VersionId predecessor(String name, VersionSurvey survey, List<History> running)
+    private static VersionId predecessorOfLatest(String name, VersionSurvey survey, List<VersionHistory> running)
             throws RollbackRefusedException {
         if (running.isEmpty()) {
             throw new RollbackRefusedException("none of the selected members has the directory " + name
                     + "; 'banyan release list " + name + "' lists the members that do not");
         }
-        VersionId latest = latest(survey, running);
+        VersionId latest = latestCurrentVersion(survey, running);
         List<VersionId> replaced = running.stream()
                 .filter(history -> currentOf(history).id().equals(latest))
                 .flatMap(history -> history.predecessor().stream())
@@ -131,7 +138,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         return replaced.stream()
                 .distinct()
                 .max(Comparator.comparingInt((VersionId id) -> Collections.frequency(replaced, id))
-                        .thenComparing(id -> lastRelease(survey, id), Comparator.reverseOrder()))
+                        .thenComparing(id -> lastReleaseStamp(survey, id), Comparator.reverseOrder()))
                 .filter(id -> survey.versions().anyMatch(version -> version.id().matches(id)))
                 .orElseThrow(() -> new RollbackRefusedException("no member has the version of " + name
                         + " that preceded " + latest.shortText() + "; 'banyan release list " + name
@@ -139,12 +146,12 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /** The most recently released current version. If older nodes stored no stamps, prefers one that no current version replaced, then the most common. */
-    private static VersionId latest(VersionSurvey survey, List<History> running) {
+    private static VersionId latestCurrentVersion(VersionSurvey survey, List<VersionHistory> running) {
         List<VersionId> current =
                 running.stream().map(history -> currentOf(history).id()).toList();
         List<VersionId> distinct = current.stream().distinct().toList();
-        if (distinct.stream().allMatch(id -> lastRelease(survey, id).millis() != 0)) {
-            return Collections.max(distinct, Comparator.comparing(id -> lastRelease(survey, id)));
+        if (distinct.stream().allMatch(id -> lastReleaseStamp(survey, id).millis() != 0)) {
+            return Collections.max(distinct, Comparator.comparing(id -> lastReleaseStamp(survey, id)));
         }
         List<VersionId> replaced = running.stream()
                 .flatMap(history -> history.predecessor().stream())
@@ -156,10 +163,10 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         .thenComparingInt(id -> Collections.frequency(current, id)));
     }
 
-    private static ReleaseStamp lastRelease(VersionSurvey survey, VersionId id) {
+    private static ReleaseStamp lastReleaseStamp(VersionSurvey survey, VersionId id) {
         return survey.versions()
                 .filter(version -> version.id().equals(id))
-                .map(Version::released)
+                .map(VersionCopy::released)
                 .max(Comparator.naturalOrder())
                 .orElse(ReleaseStamp.NONE);
     }
@@ -172,13 +179,15 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     private static RollbackTarget offer(
             VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
         List<String> holders = filter(
-                survey.members(), member -> survey.of(member).find(version).isPresent());
+                survey.members(),
+                member -> survey.historyOf(member).find(version).isPresent());
         List<String> senders = survey.versions()
                 .map(other -> other.released().sender())
                 .distinct()
-                .filter(sender -> !isCatchUp && survey.of(sender).current().isEmpty())
+                .filter(sender ->
+                        !isCatchUp && survey.historyOf(sender).current().isEmpty())
                 .toList();
         return new RollbackTarget(
-                version.content(), holders, isSelective || survey.versions().anyMatch(Version::forAll), senders);
+                version.content(), holders, isSelective || survey.versions().anyMatch(VersionCopy::forAll), senders);
     }
 }

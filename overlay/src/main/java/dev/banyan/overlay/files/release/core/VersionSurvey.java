@@ -8,43 +8,43 @@ import java.util.stream.Stream;
 
 /** The versions of one directory that each member of a group reports to have. Immutable. */
 public final class VersionSurvey {
-    private final SortedMap<String, History> members = new TreeMap<>();
-    private final SortedMap<String, VersionId> delivered = new TreeMap<>();
+    private final SortedMap<String, VersionHistory> members = new TreeMap<>();
+    private final SortedMap<String, VersionId> idsByTransfer = new TreeMap<>();
 
     /** @param reported the history of every member that answered */
-    public VersionSurvey(SortedMap<String, History> reported) {
+    public VersionSurvey(SortedMap<String, VersionHistory> reported) {
         reported.values().stream()
                 .flatMap(history -> history.versions().stream())
                 .filter(version -> version.id().isExact())
-                .forEach(version -> delivered.put(version.released().transfer(), version.id()));
-        reported.forEach((member, history) -> members.put(member, identified(history)));
+                .forEach(version -> idsByTransfer.put(version.released().transfer(), version.id()));
+        reported.forEach((member, history) -> members.put(member, withContentIds(history)));
     }
 
     /** Fills in missing content IDs from other copies of the same transfer, because a transfer delivers the same bytes to all members. */
-    private History identified(History history) {
-        List<Version> versions = history.versions().stream()
+    private VersionHistory withContentIds(VersionHistory history) {
+        List<VersionCopy> versions = history.versions().stream()
                 .map(version -> {
-                    VersionId exact = delivered.get(version.released().transfer());
-                    return exact != null && exact.matches(version.id()) ? version.identifiedAs(exact) : version;
+                    VersionId exact = idsByTransfer.get(version.released().transfer());
+                    return exact != null && exact.matches(version.id()) ? version.withId(exact) : version;
                 })
                 .toList();
-        return new History(versions, history.currentNumber(), history.applied(), history.goodNumbers());
+        return new VersionHistory(versions, history.currentNumber(), history.applied(), history.goodNumbers());
     }
 
-    /** The history of a member, with content IDs wherever the group knows them; {@link History#EMPTY} if the member did not respond. */
-    public History of(String member) {
-        return members.getOrDefault(member, History.EMPTY);
+    /** The history of a member, with content IDs wherever the group knows them; {@link VersionHistory#EMPTY} if the member did not respond. */
+    public VersionHistory historyOf(String member) {
+        return members.getOrDefault(member, VersionHistory.EMPTY);
     }
 
     /** The members that lack the latest release, if it was addressed only to others; sorted. */
-    public List<String> outsideLatestRelease() {
+    public List<String> membersOutsideLatestRelease() {
         return versions()
-                .max(Comparator.comparing(Version::released))
+                .max(Comparator.comparing(VersionCopy::released))
                 .filter(latest -> latest.released().millis() != 0)
-                .map(Version::id)
+                .map(VersionCopy::id)
                 .filter(id -> versions().noneMatch(version -> version.id().matches(id) && version.forAll()))
                 .map(id -> members().stream()
-                        .filter(member -> of(member).find(id).isEmpty())
+                        .filter(member -> historyOf(member).find(id).isEmpty())
                         .toList())
                 .orElse(List.of());
     }
@@ -53,7 +53,7 @@ public final class VersionSurvey {
         return List.copyOf(members.keySet());
     }
 
-    Stream<Version> versions() {
+    Stream<VersionCopy> versions() {
         return members.values().stream().flatMap(history -> history.versions().stream());
     }
 }

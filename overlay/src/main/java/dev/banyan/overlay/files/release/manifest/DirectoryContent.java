@@ -6,7 +6,7 @@ import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  */
 public final class DirectoryContent implements SourceContent {
     /** The size above which {@link #flush} pays off. Rereading a smaller directory costs less than syncing the whole file system. */
-    private static final long SYNCED_BYTES_MIN = 256 << 20;
+    private static final long FLUSH_BYTES_MIN = 256 << 20;
 
     /** The timestamp resolutions of CIFS, exFAT and ext3. */
     private static final List<Duration> TIME_RESOLUTIONS =
@@ -53,7 +53,7 @@ public final class DirectoryContent implements SourceContent {
     private UnaryOperator<Path> locator;
 
     private boolean checksTimes = true;
-    private final Instant opened = Instant.now();
+    private final Instant openedAt = Instant.now();
 
     private DirectoryContent(
             Path root,
@@ -74,17 +74,17 @@ public final class DirectoryContent implements SourceContent {
     }
 
     /** Sets where the files are, and whether a changed modification time fails a read. Call before the first read. */
-    public DirectoryContent located(UnaryOperator<Path> files, boolean withTimes) {
+    public DirectoryContent withLocator(UnaryOperator<Path> files, boolean withTimes) {
         locator = files;
         checksTimes = withTimes;
         return this;
     }
 
     /** Opens a directory that has just arrived, whose manifest is already validated. Closing the result closes the manifest. */
-    public static DirectoryContent arrived(
+    public static DirectoryContent ofValidated(
             Path root, FileChannel manifest, ManifestIndex checked, long contentBytes, FileOpener opener) {
         return new DirectoryContent(
-                root, manifest, checked.in(ManifestReader.Bytes.of(manifest)), contentBytes, opener, () -> {});
+                root, manifest, checked.forCopy(ManifestReader.Bytes.of(manifest)), contentBytes, opener, () -> {});
     }
 
     /**
@@ -137,8 +137,8 @@ public final class DirectoryContent implements SourceContent {
         }
         int head = (int) Math.max(0, Math.min(length, manifestBytes - position));
         try {
-            Positional.read(manifest, position, head, into);
-            index.pieces(
+            PositionalIo.read(manifest, position, head, into);
+            index.forEachPiece(
                     position + head - manifestBytes,
                     length - head,
                     (file, at, offset, count) -> read(file, at, count, into));
@@ -150,7 +150,7 @@ public final class DirectoryContent implements SourceContent {
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = locator.apply(RawNames.toPath(file.path()));
         try (FileChannel channel = opener.openNoFollow(path);
-                DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
+                DirectFile reader = DirectFile.openForReading(path, channel, bypassesCache ? length : 0, opener)) {
             try {
                 reader.readFully(position, length, into);
             } finally {
@@ -158,35 +158,38 @@ public final class DirectoryContent implements SourceContent {
                 checkUnchanged(file, path);
             }
         } catch (NoSuchFileException e) {
-            throw changed(file, "it was removed or renamed");
+            throw changedException(file, "it was removed or renamed");
         }
     }
 
     private void checkUnchanged(ManifestEntry file, Path path) throws IOException {
-        BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (now.size() != file.sizeBytes()) {
-            throw changed(file, "its size changed from " + file.sizeBytes() + " to " + now.size() + " bytes");
+        BasicFileAttributes actual = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (actual.size() != file.sizeBytes()) {
+            throw changedException(
+                    file, "its size changed from " + file.sizeBytes() + " to " + actual.size() + " bytes");
         }
-        if (checksTimes && !isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
-            throw changed(file, "it was modified at " + now.lastModifiedTime());
+        if (checksTimes
+                && !isSameModificationTime(
+                        file.modified(), actual.lastModifiedTime().toInstant())) {
+            throw changedException(file, "it was modified at " + actual.lastModifiedTime());
         }
     }
 
     @Override
-    public boolean isMutable() {
+    public boolean mayChangeUndetected() {
         return checksTimes;
     }
 
     @Override
     public boolean isWorthFlushing() {
-        return sizeBytes() > SYNCED_BYTES_MIN;
+        return sizeBytes() > FLUSH_BYTES_MIN;
     }
 
     /** Syncs the whole file system, because a sync of each file would wait for the disk each time. */
     @Override
     public boolean flush() {
         try {
-            return FileStatus.tracksMappedWrites(root) && FileSystemSync.run(root);
+            return FileStatus.tracksMappedWrites(root) && FileSystemSync.syncAndWait(root);
         } catch (IOException e) {
             return false;
         }
@@ -194,14 +197,15 @@ public final class DirectoryContent implements SourceContent {
 
     /** Also true if a file is on another file system, which {@link #flush} has not synced. */
     @Override
-    public boolean isTouched() {
+    public boolean hasNewChangeTime() {
         try {
-            long device = FileStatus.change(root).device();
-            for (ManifestReader entries = index.read(); entries.hasNext(); ) {
+            long device = FileStatus.changeTimeAndDevice(root).device();
+            for (ManifestReader entries = index.newReader(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
                 if (entry.sizeBytes() > 0) {
-                    FileStatus.Change last = FileStatus.change(locator.apply(RawNames.toPath(entry.path())));
-                    if (last.time().isAfter(opened) || last.device() != device) {
+                    FileStatus.Change last =
+                            FileStatus.changeTimeAndDevice(locator.apply(RawNames.toPath(entry.path())));
+                    if (last.time().isAfter(openedAt) || last.device() != device) {
                         return true;
                     }
                 }
@@ -213,23 +217,23 @@ public final class DirectoryContent implements SourceContent {
     }
 
     /** Whether a file has the expected time, or that time truncated to the resolution of a file system. */
-    public static boolean isTimeOf(Instant expected, Instant now) {
-        return now.equals(expected)
+    public static boolean isSameModificationTime(Instant expected, Instant actual) {
+        return actual.equals(expected)
                 || TIME_RESOLUTIONS.stream()
-                        .anyMatch(tick -> now.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
-                                && !now.isAfter(expected)
-                                && now.plus(tick).isAfter(expected));
+                        .anyMatch(tick -> actual.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
+                                && !actual.isAfter(expected)
+                                && actual.plus(tick).isAfter(expected));
     }
 
-    private StoreException changed(ManifestEntry file, String change) {
+    private StoreException changedException(ManifestEntry file, String change) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
-                "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + change
-                        + "; send it again when it is no longer being modified");
+                "the file " + file.displayPath() + " in " + root + " changed while the directory was being sent: "
+                        + change + "; send it again when it is no longer being modified");
     }
 
     @Override
-    public void keep(FileMetadata metadata) throws StoreException {
+    public void keepAsReceived(FileMetadata metadata) throws StoreException {
         try {
             onIdentical.run();
         } catch (IOException e) {

@@ -38,7 +38,7 @@ public record ManifestEntry(
         return slash < 0 ? "" : path.substring(0, slash);
     }
 
-    public String text() {
+    public String displayPath() {
         return path.isEmpty() ? "." : RawNames.text(path);
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * A sparse index from content positions to files. It holds two offsets for every {@value ManifestWriter#BLOCK} entries,
+ * A sparse index from content positions to files. It holds two offsets for every {@value ManifestWriter#BLOCK_ENTRIES} entries,
  * and reads the manifest for the rest. Any thread.
  */
 public final class ManifestIndex {
@@ -13,10 +13,10 @@ public final class ManifestIndex {
     private final long manifestBytes;
     private final long[] manifestPositions;
     private final long[] contentPositions;
-    private final int entries;
+    private final int entryCount;
 
     @FunctionalInterface
-    public interface Piece {
+    public interface PieceVisitor {
         /**
          * Receives the part of a range that lies in one file.
          *
@@ -32,17 +32,17 @@ public final class ManifestIndex {
             long manifestBytes,
             long[] manifestPositions,
             long[] contentPositions,
-            int entries) {
+            int entryCount) {
         this.manifest = manifest;
         this.manifestBytes = manifestBytes;
         this.manifestPositions = manifestPositions;
         this.contentPositions = contentPositions;
-        this.entries = entries;
+        this.entryCount = entryCount;
     }
 
     /** Returns this index for a copy of the manifest. */
-    ManifestIndex in(ManifestReader.Bytes copy) {
-        return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entries);
+    ManifestIndex forCopy(ManifestReader.Bytes copy) {
+        return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entryCount);
     }
 
     long manifestBytes() {
@@ -63,24 +63,24 @@ public final class ManifestIndex {
         ManifestRules rules = new ManifestRules();
         ManifestReader reader = new ManifestReader(manifest, 0, manifestBytes, 0);
         while (reader.hasNext()) {
-            int block = count / ManifestWriter.BLOCK;
-            if (count % ManifestWriter.BLOCK == 0) {
+            int block = count / ManifestWriter.BLOCK_ENTRIES;
+            if (count % ManifestWriter.BLOCK_ENTRIES == 0) {
                 if (block == manifestPositions.length) {
                     manifestPositions = Arrays.copyOf(manifestPositions, block * 2);
                     contentPositions = Arrays.copyOf(contentPositions, block * 2);
                 }
                 manifestPositions[block] = reader.position();
-                contentPositions[block] = reader.nextContentAt();
+                contentPositions[block] = reader.nextContentOffset();
                 reader.beginBlock();
             }
             rules.check(reader.next());
             count = Math.addExact(count, 1);
         }
-        if (count == 0 || reader.nextContentAt() != contentBytes) {
-            throw ManifestReader.damaged(
-                    "its files have " + reader.nextContentAt() + " bytes, but " + contentBytes + " were announced");
+        if (count == 0 || reader.nextContentOffset() != contentBytes) {
+            throw ManifestReader.corruptManifest(
+                    "its files have " + reader.nextContentOffset() + " bytes, but " + contentBytes + " were announced");
         }
-        int blocks = (count + ManifestWriter.BLOCK - 1) / ManifestWriter.BLOCK;
+        int blocks = (count + ManifestWriter.BLOCK_ENTRIES - 1) / ManifestWriter.BLOCK_ENTRIES;
         return new ManifestIndex(
                 manifest,
                 manifestBytes,
@@ -90,11 +90,11 @@ public final class ManifestIndex {
     }
 
     /** The number of entries, including the directory itself. */
-    public int entries() {
-        return entries;
+    public int entryCount() {
+        return entryCount;
     }
 
-    public ManifestReader read() {
+    public ManifestReader newReader() {
         return new ManifestReader(manifest, 0, manifestBytes, 0);
     }
 
@@ -103,7 +103,7 @@ public final class ManifestIndex {
      *
      * @param position in bytes after the manifest
      */
-    public void pieces(long position, int length, Piece piece) throws IOException {
+    public void forEachPiece(long position, int length, PieceVisitor piece) throws IOException {
         if (length == 0) {
             return;
         }
@@ -114,7 +114,7 @@ public final class ManifestIndex {
         int done = 0;
         while (done < length) {
             ManifestEntry entry = reader.next();
-            long at = position + done - reader.contentAt();
+            long at = position + done - reader.contentOffset();
             if (at < entry.sizeBytes()) {
                 int count = (int) Math.min(length - done, entry.sizeBytes() - at);
                 piece.accept(entry, at, done, count);

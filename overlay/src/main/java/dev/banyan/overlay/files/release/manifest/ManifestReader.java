@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.release.manifest;
 
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,7 +16,7 @@ public final class ManifestReader {
     public static final int PATH_BYTES_MAX = 4095;
 
     private static final int OWNER_BYTES_MAX = 255;
-    private static final int FILL_BYTES = 16 * 1024;
+    private static final int BUFFER_BYTES = 16 * 1024;
     private static final int NUMBER_BITS_MAX = 63;
 
     private static final ManifestEntry.Kind[] KINDS = ManifestEntry.Kind.values();
@@ -29,28 +29,28 @@ public final class ManifestReader {
 
         /** Reads a file, whose position does not change. */
         static Bytes of(FileChannel file) {
-            return (position, length, into) -> Positional.read(file, position, length, into);
+            return (position, length, into) -> PositionalIo.read(file, position, length, into);
         }
     }
 
     private final Bytes bytes;
     private final long end;
-    private final ByteBuf buffer = Unpooled.buffer(FILL_BYTES, FILL_BYTES);
+    private final ByteBuf buffer = Unpooled.buffer(BUFFER_BYTES, BUFFER_BYTES);
     private long filledTo;
-    private long contentAt;
-    private long nextContentAt;
-    private String previous = "";
+    private long contentOffset;
+    private long nextContentOffset;
+    private String previousPath = "";
 
     /**
      * @param from the offset of an entry that has its full path
      * @param end the length of the manifest
-     * @param contentAt where the content of that entry begins, in bytes after the manifest
+     * @param contentOffset where the content of that entry begins, in bytes after the manifest
      */
-    public ManifestReader(Bytes bytes, long from, long end, long contentAt) {
+    public ManifestReader(Bytes bytes, long from, long end, long contentOffset) {
         this.bytes = bytes;
         this.filledTo = from;
         this.end = end;
-        this.nextContentAt = contentAt;
+        this.nextContentOffset = contentOffset;
     }
 
     /** Reads a manifest that fills a file, without validating it first. */
@@ -69,59 +69,59 @@ public final class ManifestReader {
 
     /** Starts a block, whose first entry must have its full path instead of sharing a prefix with the previous entry. */
     void beginBlock() {
-        previous = "";
+        previousPath = "";
     }
 
     /** The offset of the content of the entry that was read last, in bytes after the manifest. */
-    public long contentAt() {
-        return contentAt;
+    public long contentOffset() {
+        return contentOffset;
     }
 
     /** The offset of the next entry's content, in bytes after the manifest. */
-    long nextContentAt() {
-        return nextContentAt;
+    long nextContentOffset() {
+        return nextContentOffset;
     }
 
     /** Returns the next entry, or throws {@link StoreException} if there is none. */
     public ManifestEntry next() throws IOException {
         ManifestEntry.Kind kind = kind(readByte());
-        int shared = (int) number(previous.length(), "shared length");
-        String path = previous.substring(0, shared) + text(PATH_BYTES_MAX - shared, "path");
-        int mode = (int) number(07777 + 1, "mode") - 1;
-        Instant modified = time();
-        long size = kind == ManifestEntry.Kind.FILE ? number(Long.MAX_VALUE, "size") : 0;
+        int shared = (int) readNumber(previousPath.length(), "shared length");
+        String path = previousPath.substring(0, shared) + readText(PATH_BYTES_MAX - shared, "path");
+        int mode = (int) readNumber(07777 + 1, "mode") - 1;
+        Instant modified = readTime();
+        long size = kind == ManifestEntry.Kind.FILE ? readNumber(Long.MAX_VALUE, "size") : 0;
         boolean isLink = kind == ManifestEntry.Kind.SYMBOLIC_LINK || kind == ManifestEntry.Kind.HARD_LINK;
-        String target = isLink ? text(PATH_BYTES_MAX, "target") : "";
-        String owner = text(OWNER_BYTES_MAX, "owner");
-        String group = text(OWNER_BYTES_MAX, "group");
-        previous = path;
-        contentAt = nextContentAt;
-        nextContentAt += size;
-        if (nextContentAt < 0) {
-            throw damaged("the total size of its files overflows");
+        String target = isLink ? readText(PATH_BYTES_MAX, "target") : "";
+        String owner = readText(OWNER_BYTES_MAX, "owner");
+        String group = readText(OWNER_BYTES_MAX, "group");
+        previousPath = path;
+        contentOffset = nextContentOffset;
+        nextContentOffset += size;
+        if (nextContentOffset < 0) {
+            throw corruptManifest("the total size of its files overflows");
         }
         return new ManifestEntry(kind, path, mode, modified, size, target, owner, group);
     }
 
     private static ManifestEntry.Kind kind(int number) throws StoreException {
         if (number >= KINDS.length) {
-            throw damaged("unknown entry type " + number);
+            throw corruptManifest("unknown entry type " + number);
         }
         return KINDS[number];
     }
 
-    private Instant time() throws IOException {
-        long zigzag = number(Long.MAX_VALUE, "time");
-        int nanos = (int) number(999_999_999, "nanoseconds");
+    private Instant readTime() throws IOException {
+        long zigzag = readNumber(Long.MAX_VALUE, "time");
+        int nanos = (int) readNumber(999_999_999, "nanoseconds");
         try {
             return Instant.ofEpochSecond(zigzag >>> 1 ^ -(zigzag & 1), nanos);
         } catch (DateTimeException e) {
-            throw damaged("invalid modification time: " + e.getMessage());
+            throw corruptManifest("invalid modification time: " + e.getMessage());
         }
     }
 
-    private String text(int max, String field) throws IOException {
-        int length = (int) number(max, "length of a " + field);
+    private String readText(int max, String field) throws IOException {
+        int length = (int) readNumber(max, "length of a " + field);
         StringBuilder text = new StringBuilder(length);
         while (text.length() < length) {
             fill();
@@ -131,19 +131,19 @@ public final class ManifestReader {
         return text.toString();
     }
 
-    private long number(long max, String field) throws IOException {
+    private long readNumber(long max, String field) throws IOException {
         long value = 0;
         for (int shift = 0; shift < NUMBER_BITS_MAX; shift += 7) {
             int next = readByte();
             value |= (next & 0x7FL) << shift;
             if (next < 0x80) {
                 if (value > max) {
-                    throw damaged("the " + field + " " + value + " exceeds " + max);
+                    throw corruptManifest("the " + field + " " + value + " exceeds " + max);
                 }
                 return value;
             }
         }
-        throw damaged("the " + field + " is not terminated");
+        throw corruptManifest("the " + field + " is not terminated");
     }
 
     private int readByte() throws IOException {
@@ -155,16 +155,16 @@ public final class ManifestReader {
         if (buffer.isReadable()) {
             return;
         }
-        int count = (int) Math.min(FILL_BYTES, end - filledTo);
+        int count = (int) Math.min(BUFFER_BYTES, end - filledTo);
         if (count <= 0) {
-            throw damaged("it ends in the middle of an entry");
+            throw corruptManifest("it ends in the middle of an entry");
         }
         buffer.clear();
         bytes.read(filledTo, count, buffer);
         filledTo += count;
     }
 
-    public static StoreException damaged(String reason) {
-        return StoreException.refused("rejected the directory: its manifest is corrupt or malicious: " + reason);
+    public static StoreException corruptManifest(String reason) {
+        return StoreException.nameRefused("rejected the directory: its manifest is corrupt or malicious: " + reason);
     }
 }

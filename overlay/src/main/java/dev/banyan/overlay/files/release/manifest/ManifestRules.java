@@ -13,19 +13,19 @@ final class ManifestRules {
     private static final int NAME_BYTES_MAX = 255;
 
     /** The directories that contain the last entry, innermost first. */
-    private final Deque<String> open = new ArrayDeque<>();
+    private final Deque<String> openDirectories = new ArrayDeque<>();
 
-    private String previous = "";
-    private boolean begun;
+    private String previousPath = "";
+    private boolean hasSeenRoot;
 
     /** @throws StoreException if the entry is invalid or out of order */
     void check(ManifestEntry entry) throws StoreException {
-        if (!begun) {
+        if (!hasSeenRoot) {
             if (entry.kind() != ManifestEntry.Kind.DIRECTORY || !entry.path().isEmpty()) {
-                throw ManifestReader.damaged("its first entry is not the root directory");
+                throw ManifestReader.corruptManifest("its first entry is not the root directory");
             }
-            begun = true;
-            open.push("");
+            hasSeenRoot = true;
+            openDirectories.push("");
             return;
         }
         checkNames(entry.path());
@@ -33,22 +33,22 @@ final class ManifestRules {
             checkNames(entry.target());
         } else if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK
                 && (entry.target().isEmpty() || entry.target().indexOf('\0') >= 0)) {
-            throw ManifestReader.damaged(entry.text() + " has an invalid link target");
+            throw ManifestReader.corruptManifest(entry.displayPath() + " has an invalid link target");
         }
-        if (compare(previous, entry.path()) >= 0) {
-            throw ManifestReader.damaged(entry.text() + " is duplicated or out of order");
+        if (compare(previousPath, entry.path()) >= 0) {
+            throw ManifestReader.corruptManifest(entry.displayPath() + " is duplicated or out of order");
         }
         String parent = entry.parent();
-        while (!open.isEmpty() && !open.peek().equals(parent)) {
-            open.pop();
+        while (!openDirectories.isEmpty() && !openDirectories.peek().equals(parent)) {
+            openDirectories.pop();
         }
-        if (open.isEmpty()) {
-            throw ManifestReader.damaged(entry.text() + " has no parent directory");
+        if (openDirectories.isEmpty()) {
+            throw ManifestReader.corruptManifest(entry.displayPath() + " has no parent directory");
         }
         if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
-            open.push(entry.path());
+            openDirectories.push(entry.path());
         }
-        previous = entry.path();
+        previousPath = entry.path();
     }
 
     private static void checkNames(String path) throws StoreException {
@@ -58,10 +58,11 @@ final class ManifestRules {
             int to = slash < 0 ? path.length() : slash;
             String name = path.substring(from, to);
             if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0) {
-                throw ManifestReader.damaged("'" + RawNames.text(path) + "' is not a path inside the directory");
+                throw ManifestReader.corruptManifest(
+                        "'" + RawNames.text(path) + "' is not a path inside the directory");
             }
             if (name.length() > NAME_BYTES_MAX) {
-                throw ManifestReader.damaged(
+                throw ManifestReader.corruptManifest(
                         "a name has " + name.length() + " bytes, the maximum is " + NAME_BYTES_MAX);
             }
             from = to + 1;

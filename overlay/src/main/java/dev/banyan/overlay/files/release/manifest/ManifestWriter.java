@@ -16,19 +16,19 @@ import java.util.HexFormat;
  *
  * <p>An entry consists of its kind (one byte), the length of the prefix that its path shares with the previous one, the
  * rest of the path, mode + 1, the seconds and nanoseconds of its time, a file's size or a link's target, owner and
- * group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded. Every {@value #BLOCK} entries
+ * group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded. Every {@value #BLOCK_ENTRIES} entries
  * a path is written in full, so that reading can begin there.
  */
 public final class ManifestWriter {
     /** The number of entries in a block. Only the first entry of a block is guaranteed to have its full path. */
-    static final int BLOCK = 64;
+    static final int BLOCK_ENTRIES = 64;
 
     private static final int FLUSH_BYTES = 64 * 1024;
 
     private final FileChannel file;
     private final ByteBuf buffer = Unpooled.buffer(FLUSH_BYTES * 2);
     private final MessageDigest digest = Sha256.create();
-    private String previous = "";
+    private String previousPath = "";
     private long count;
     private long bytes;
 
@@ -37,23 +37,23 @@ public final class ManifestWriter {
     }
 
     public void add(ManifestEntry entry) throws IOException {
-        int shared = count % BLOCK == 0 ? 0 : shared(previous, entry.path());
+        int shared = count % BLOCK_ENTRIES == 0 ? 0 : shared(previousPath, entry.path());
         buffer.writeByte(entry.kind().code);
-        number(shared);
-        text(entry.path().substring(shared));
-        number(entry.mode() + 1);
+        writeNumber(shared);
+        writeText(entry.path().substring(shared));
+        writeNumber(entry.mode() + 1);
         Instant modified = entry.modified();
         long seconds = modified.getEpochSecond();
-        number((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
-        number(modified.getNano());
+        writeNumber((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
+        writeNumber(modified.getNano());
         switch (entry.kind()) {
             case DIRECTORY -> {}
-            case FILE -> number(entry.sizeBytes());
-            case SYMBOLIC_LINK, HARD_LINK -> text(entry.target());
+            case FILE -> writeNumber(entry.sizeBytes());
+            case SYMBOLIC_LINK, HARD_LINK -> writeText(entry.target());
         }
-        text(entry.owner());
-        text(entry.group());
-        previous = entry.path();
+        writeText(entry.owner());
+        writeText(entry.group());
+        previousPath = entry.path();
         count++;
         if (buffer.readableBytes() >= FLUSH_BYTES) {
             flush();
@@ -69,12 +69,12 @@ public final class ManifestWriter {
         return at;
     }
 
-    private void text(String raw) {
-        number(raw.length());
+    private void writeText(String raw) {
+        writeNumber(raw.length());
         buffer.writeCharSequence(raw, StandardCharsets.ISO_8859_1);
     }
 
-    private void number(long value) {
+    private void writeNumber(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer.writeByte((int) ((rest & 0x7F) | 0x80));

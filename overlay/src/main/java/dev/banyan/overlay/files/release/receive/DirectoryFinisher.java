@@ -1,8 +1,8 @@
 package dev.banyan.overlay.files.release.receive;
 
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.overlay.base.platform.FileStatus;
-import dev.banyan.overlay.base.platform.Links;
 import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.base.platform.UnixAttributes;
@@ -13,7 +13,7 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
 import dev.banyan.overlay.files.release.manifest.ManifestIndex;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
-import dev.banyan.overlay.files.release.manifest.Owners;
+import dev.banyan.overlay.files.release.manifest.OwnerApplier;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -34,21 +34,21 @@ import org.jspecify.annotations.Nullable;
  * repeated after an interruption.
  */
 final class DirectoryFinisher {
-    private static final int PERMISSIONS = 0777;
+    private static final int PERMISSION_BITS = 0777;
     private static final int OWNER_READ_WRITE = 0600;
 
     private final Path root;
     private final ManifestIndex index;
-    private final Owners owners;
+    private final OwnerApplier owners;
     private final FileOpener opener;
-    private final Deque<OpenDirectory> open = new ArrayDeque<>();
+    private final Deque<OpenDirectory> openDirectories = new ArrayDeque<>();
     private final Map<ManifestEntry.Kind, Integer> defaultModes = new EnumMap<>(ManifestEntry.Kind.class);
 
     /** A directory whose entries are being processed. */
     private static final class OpenDirectory {
         private final ManifestEntry entry;
         private final Path path;
-        private long names;
+        private long entryCount;
 
         OpenDirectory(ManifestEntry entry, Path path) {
             this.entry = entry;
@@ -59,75 +59,78 @@ final class DirectoryFinisher {
     DirectoryFinisher(Path root, ManifestIndex index, boolean withOwners, FileOpener opener) {
         this.root = root;
         this.index = index;
-        this.owners = new Owners(withOwners);
+        this.owners = new OwnerApplier(withOwners);
         this.opener = opener;
     }
 
     /** Tests whether a file has its final length, and {@link #applyMetadataEarly} has run since its last write. */
     @FunctionalInterface
-    interface Finished {
+    interface FinishedFileTest {
         /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
         boolean test(ManifestEntry file, long contentAt);
     }
 
-    void finish(Finished finished) throws IOException {
-        ManifestReader entries = index.read();
+    void finish(FinishedFileTest finished) throws IOException {
+        ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             if (entry.path().isEmpty()) {
-                open.push(new OpenDirectory(entry, root));
+                openDirectories.push(new OpenDirectory(entry, root));
                 continue;
             }
-            leaveUpTo(entry.parent());
-            open.element().names++;
-            if (entry.sizeBytes() > 0 && isPlain(entry, root) && finished.test(entry, entries.contentAt())) {
+            finishDirectoriesBelow(entry.parent());
+            openDirectories.element().entryCount++;
+            if (entry.sizeBytes() > 0
+                    && hasOrdinaryMode(entry, root)
+                    && finished.test(entry, entries.contentOffset())) {
                 continue;
             }
             Path path = root.resolve(RawNames.toPath(entry.path()));
             switch (entry.kind()) {
-                case DIRECTORY -> open.push(new OpenDirectory(entry, path));
+                case DIRECTORY -> openDirectories.push(new OpenDirectory(entry, path));
                 case FILE -> finishFile(entry, path);
                 case SYMBOLIC_LINK -> {
-                    clear(path, entry);
-                    Links.createSymbolic(path, RawNames.toPath(entry.target()));
+                    deleteStaleLink(path, entry);
+                    FileLinks.createSymbolic(path, RawNames.toPath(entry.target()));
                     owners.apply(path, entry);
                     applyTime(entry, path);
                 }
                 case HARD_LINK -> {
-                    clear(path, entry);
-                    Links.createHard(path, target(entry));
+                    deleteStaleLink(path, entry);
+                    FileLinks.createHard(path, target(entry));
                 }
             }
         }
-        while (!open.isEmpty()) {
-            leave();
+        while (!openDirectories.isEmpty()) {
+            finishDirectory();
         }
     }
 
-    private void leaveUpTo(String parent) throws IOException {
-        while (!open.element().entry.path().equals(parent)) {
-            leave();
+    private void finishDirectoriesBelow(String parent) throws IOException {
+        while (!openDirectories.element().entry.path().equals(parent)) {
+            finishDirectory();
         }
     }
 
-    private void leave() throws IOException {
-        OpenDirectory left = open.pop();
-        long names = 0;
+    private void finishDirectory() throws IOException {
+        OpenDirectory left = openDirectories.pop();
+        long entryCount = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(left.path)) {
             for (Path ignored : files) {
-                names++;
+                entryCount++;
             }
         }
-        if (names != left.names) {
+        if (entryCount != left.entryCount) {
             requireFilesOf(left.entry);
-            throw nameCollision(left.entry.text() + " has " + left.names + " entries, but " + names + " were created");
+            throw nameCollision(left.entry.displayPath() + " has " + left.entryCount + " entries, but " + entryCount
+                    + " were created");
         }
         applyMetadata(left.entry, left.path);
     }
 
     /** Throws if a file of the directory was finished early and has disappeared. */
     private void requireFilesOf(ManifestEntry directory) throws IOException {
-        ManifestReader entries = index.read();
+        ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             if (entry.parent().equals(directory.path())) {
@@ -137,15 +140,15 @@ final class DirectoryFinisher {
     }
 
     /** Deletes a link from an interrupted run. A directory at that path means that two names collide. */
-    private static void clear(Path path, ManifestEntry entry) throws IOException {
+    private static void deleteStaleLink(Path path, ManifestEntry entry) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw nameCollision(entry.text() + " is both a link and a directory");
+            throw nameCollision(entry.displayPath() + " is both a link and a directory");
         }
         Files.deleteIfExists(path);
     }
 
     private static StoreException nameCollision(String detail) {
-        return StoreException.refused("rejected the directory: " + detail
+        return StoreException.nameRefused("rejected the directory: " + detail
                 + "; the recipient's file system does not distinguish some of its names, such as a and A");
     }
 
@@ -155,34 +158,34 @@ final class DirectoryFinisher {
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
         applyTime(file, path);
-        if (isPlain(file, path)) {
+        if (hasOrdinaryMode(file, path)) {
             FileModes.set(path, file.mode());
         }
     }
 
     /** Whether the file's mode lets this node read and write it, and has no special bits. */
-    private static boolean isPlain(ManifestEntry file, Path path) {
+    private static boolean hasOrdinaryMode(ManifestEntry file, Path path) {
         return hasMode(file, path)
-                && file.mode() <= PERMISSIONS
+                && file.mode() <= PERMISSION_BITS
                 && (file.mode() & OWNER_READ_WRITE) == OWNER_READ_WRITE;
     }
 
     private static boolean hasMode(ManifestEntry entry, Path path) {
-        return entry.mode() != FileModes.NONE && UnixAttributes.exist(path);
+        return entry.mode() != FileModes.NONE && UnixAttributes.areSupported(path);
     }
 
     /** Applies a file's metadata. First creates or extends the file if necessary, as when it is empty or ends with a hole. */
     private void finishFile(ManifestEntry entry, Path path) throws IOException {
         FileStatus status = statusOf(entry, path);
         if (status != null && status.type() != FileStatus.Type.FILE) {
-            throw nameCollision(entry.text() + " is both a file and an entry of another type");
+            throw nameCollision(entry.displayPath() + " is both a file and an entry of another type");
         }
         if (status == null || status.sizeBytes() != entry.sizeBytes()) {
             try (FileChannel channel = PrivateFile.open(path, opener)) {
-                new SparseFile(channel, entry.sizeBytes()).complete();
+                new SparseFile(channel, entry.sizeBytes()).extendToFullLength();
             }
             applyMetadata(entry, path);
-        } else if (isPlain(entry, path)
+        } else if (hasOrdinaryMode(entry, path)
                 && status.modified().equals(entry.modified())
                 && status.mode() == entry.mode()) {
             owners.apply(path, entry);
@@ -238,12 +241,13 @@ final class DirectoryFinisher {
                 !parent.isEmpty();
                 parent = ManifestEntry.parentOf(parent)) {
             if (!Files.isDirectory(root.resolve(RawNames.toPath(parent)), LinkOption.NOFOLLOW_LINKS)) {
-                throw ManifestReader.damaged(link.text() + " is a hard link to a path outside the directory");
+                throw ManifestReader.corruptManifest(
+                        link.displayPath() + " is a hard link to a path outside the directory");
             }
         }
         Path target = root.resolve(RawNames.toPath(link.target()));
         if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw ManifestReader.damaged(link.text() + " is a hard link to something other than a file");
+            throw ManifestReader.corruptManifest(link.displayPath() + " is a hard link to something other than a file");
         }
         return target;
     }

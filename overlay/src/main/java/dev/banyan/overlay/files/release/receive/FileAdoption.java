@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.release.receive;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.base.storage.Clones;
 import dev.banyan.overlay.base.storage.ContentIndex;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * are cloned or copied, because applications modify them, and are only candidates whose chunks must still be verified. Blocking; one thread.
  *
  * @param versions the stored versions of the incoming directory
- * @param verifiedLayout see {@link ReceivedDirectories#linkingFrom}
+ * @param verifiedLayout see {@link ReceivedDirectories#withBlobsLinkedFrom}
  */
 record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
     private static final Logger LOG = LoggerFactory.getLogger(FileAdoption.class);
@@ -47,7 +47,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     private static final int FILES_MAX = 10_000;
 
     /** Unrelated files, such as the shards of a model, often have the same length if it is a multiple of this. */
-    private static final int ROUND_BYTES = 1024;
+    private static final int ROUND_LENGTH_UNIT_BYTES = 1024;
 
     /** The mode of every file of a pushed image, and therefore of every blob that may be linked: hard links share one mode. */
     private static final int BLOB_MODE = 0600;
@@ -58,16 +58,17 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
      * @param position of the entry's content in the stream
      * @param isLink whether other names share the file, so that it must not be written
      */
-    record Source(ManifestEntry entry, long position, Path file, boolean isLink) {
-        Source at(Path other, boolean linked) {
-            return new Source(entry, position, other, linked);
+    record LocalFile(ManifestEntry entry, long position, Path file, boolean isLink) {
+        LocalFile withFile(Path other, boolean linked) {
+            return new LocalFile(entry, position, other, linked);
         }
     }
 
     /** Whether the content is a pushed image, whose manifest a signed record has named. */
     private boolean isImage() {
         return header.kind().isRequestedCopy()
-                && StoredImages.isName(String.valueOf(versions.target().getFileName()))
+                && StoredImages.isRepositoryName(
+                        String.valueOf(versions.target().getFileName()))
                 && !TransferKind.Directory.of(header).directory().withOwners();
     }
 
@@ -76,33 +77,33 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     }
 
     /** Whether any file might be adopted, as far as is known without the manifest. */
-    boolean isPromising() throws IOException {
+    boolean mayFindFiles() throws IOException {
         if (!header.isWorthReusing() || isImage()) {
             return header.isWorthReusing();
         }
         String own = String.valueOf(versions.target().getFileName());
         return VersionLayout.names(receiveDirectory()).stream()
-                .anyMatch(name -> !name.equals(own) || Clones.mayWorkIn(receiveDirectory()));
+                .anyMatch(name -> !name.equals(own) || Clones.mayBeSupportedIn(receiveDirectory()));
     }
 
     /**
      * Links, clones or copies the reusable files into the new directory {@code staging}, and returns them.
      *
-     * @param room see {@link DirectoryCopy#adoptFiles}
+     * @param room see {@link DirectoryCopy#reuseStoredFiles}
      */
-    List<Source> stage(ManifestIndex index, Path staging, DirectoryCopy.Room room) throws IOException {
+    List<LocalFile> stage(ManifestIndex index, Path staging, DirectoryCopy.SpaceReservation room) throws IOException {
         Files.createDirectory(staging);
-        List<Source> found = find(index);
-        List<Source> staged = new ArrayList<>();
+        List<LocalFile> found = find(index);
+        List<LocalFile> staged = new ArrayList<>();
         if (isImage()) {
             found.forEach(source -> link(source, staging).ifPresent(staged::add));
-        } else if (Clones.mayWorkIn(staging)) {
+        } else if (Clones.mayBeSupportedIn(staging)) {
             staged.addAll(cloneAll(found, staging));
         }
-        Set<Long> done = staged.stream().map(Source::position).collect(Collectors.toSet());
+        Set<Long> done = staged.stream().map(LocalFile::position).collect(Collectors.toSet());
         // Files of this directory's own versions are not copied here: the delta transfer copies just their unchanged
         // parts.
-        List<Source> copied = found.stream()
+        List<LocalFile> copied = found.stream()
                 .filter(source -> !done.contains(source.position()) && (isImage() || !isInOwnVersions(source.file())))
                 .toList();
         if (!copied.isEmpty() && fits(copied, room)) {
@@ -112,9 +113,9 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     }
 
     /** Whether the copies fit on the disk. A full disk is left for the transfer to report, because a resumed transfer needs less space. */
-    private static boolean fits(List<Source> copied, DirectoryCopy.Room room) {
+    private static boolean fits(List<LocalFile> copied, DirectoryCopy.SpaceReservation room) {
         try {
-            room.require(copied.stream()
+            room.reserve(copied.stream()
                     .mapToLong(source -> source.entry().sizeBytes())
                     .sum());
             return true;
@@ -125,27 +126,27 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
 
     private boolean isInOwnVersions(Path file) {
         return file.startsWith(StoredName.versions(versions.target()))
-                || file.startsWith(StoredName.hiddenVersions(versions.target()));
+                || file.startsWith(StoredName.hiddenVersionsDirectory(versions.target()));
     }
 
-    private List<Source> find(ManifestIndex index) throws IOException {
+    private List<LocalFile> find(ManifestIndex index) throws IOException {
         long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
         Optional<StoredVersion> current = versions.current();
         boolean isImage = isImage();
-        boolean clones = Clones.mayWorkIn(receiveDirectory());
-        List<Source> found = new ArrayList<>();
-        List<Source> unmatched = new ArrayList<>();
-        for (ManifestReader entries = index.read();
+        boolean clones = Clones.mayBeSupportedIn(receiveDirectory());
+        List<LocalFile> found = new ArrayList<>();
+        List<LocalFile> unmatched = new ArrayList<>();
+        for (ManifestReader entries = index.newReader();
                 entries.hasNext() && found.size() + unmatched.size() < FILES_MAX; ) {
             ManifestEntry entry = entries.next();
-            Source wanted = new Source(entry, manifestBytes + entries.contentAt(), Path.of(""), false);
+            LocalFile wanted = new LocalFile(entry, manifestBytes + entries.contentOffset(), Path.of(""), false);
             if (isImage) {
-                blob(entry).ifPresent(file -> found.add(wanted.at(file, false)));
+                findVerifiedBlob(entry).ifPresent(file -> found.add(wanted.withFile(file, false)));
             } else if (entry.sizeBytes() >= (clones ? CLONE_BYTES_MIN : ContentIndex.FILE_BYTES_MIN)) {
-                Optional<Path> previous = current.map(version -> version.original(entry))
+                Optional<Path> previous = current.map(version -> version.sentLocation(entry))
                         .filter(file -> hasLength(file, entry.sizeBytes()));
                 if (previous.isPresent()) {
-                    found.add(wanted.at(previous.get(), false));
+                    found.add(wanted.withFile(previous.get(), false));
                 } else if (entry.sizeBytes() >= ContentIndex.FILE_BYTES_MIN) {
                     unmatched.add(wanted);
                 }
@@ -153,26 +154,26 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
         Map<Long, List<Path>> byLength = stored.withLength(
                 unmatched.stream().map(source -> source.entry().sizeBytes()).collect(Collectors.toSet()));
-        for (Source wanted : unmatched) {
-            likeliest(wanted.entry(), byLength.getOrDefault(wanted.entry().sizeBytes(), List.of()))
-                    .ifPresent(file -> found.add(wanted.at(file, false)));
+        for (LocalFile wanted : unmatched) {
+            bestCandidate(wanted.entry(), byLength.getOrDefault(wanted.entry().sizeBytes(), List.of()))
+                    .ifPresent(file -> found.add(wanted.withFile(file, false)));
         }
         return found;
     }
 
-    private Optional<Path> blob(ManifestEntry entry) {
+    private Optional<Path> findVerifiedBlob(ManifestEntry entry) {
         Optional<Path> verified = verifiedLayout.map(layout -> layout.resolve(entry.path()));
         return StoredImages.digestOf(entry)
                 .filter(digest -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
                 .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
-                        .filter(file -> verified.map(own -> isCopy(own, file))
+                        .filter(file -> verified.map(own -> hasSameBytes(own, file))
                                 .orElseGet(() -> ContentIndex.hasDigest(file, digest)))
                         .findFirst()
                         .or(() -> verified));
     }
 
     /** Compares two files. Reads nothing if they are hard links to one file, as with layers that a client did not upload again. */
-    private static boolean isCopy(Path verified, Path file) {
+    private static boolean hasSameBytes(Path verified, Path file) {
         try {
             return Files.mismatch(verified, file) < 0;
         } catch (IOException e) {
@@ -180,13 +181,13 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
     }
 
-    private static Optional<Path> likeliest(ManifestEntry entry, List<Path> candidates) {
+    private static Optional<Path> bestCandidate(ManifestEntry entry, List<Path> candidates) {
         Path name = RawNames.toPath(entry.path()).getFileName();
         return candidates.stream()
                 .filter(file -> Objects.equals(file.getFileName(), name))
                 .findFirst()
                 .or(() -> candidates.stream()
-                        .filter(file -> entry.sizeBytes() % ROUND_BYTES != 0)
+                        .filter(file -> entry.sizeBytes() % ROUND_LENGTH_UNIT_BYTES != 0)
                         .findFirst());
     }
 
@@ -195,21 +196,21 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
                 && file.toFile().length() == bytes;
     }
 
-    private static Optional<Source> link(Source source, Path staging) {
+    private static Optional<LocalFile> link(LocalFile source, Path staging) {
         try {
-            return Optional.of(
-                    source.at(Links.createHard(staging.resolve("link-" + source.position()), source.file()), true));
+            return Optional.of(source.withFile(
+                    FileLinks.createHard(staging.resolve("link-" + source.position()), source.file()), true));
         } catch (IOException e) {
             LOG.debug("cannot link {}", source.file(), e);
             return Optional.empty();
         }
     }
 
-    private static Optional<Source> copy(Source source, Path staging) {
+    private static Optional<LocalFile> copy(LocalFile source, Path staging) {
         Path copy = staging.resolve("copy-" + source.position());
         try {
             Files.copy(source.file(), copy, LinkOption.NOFOLLOW_LINKS);
-            return Optional.of(source.at(copy, false))
+            return Optional.of(source.withFile(copy, false))
                     .filter(staged -> hasLength(copy, source.entry().sizeBytes()));
         } catch (IOException e) {
             LOG.debug("cannot copy {}", source.file(), e);
@@ -217,21 +218,23 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
     }
 
-    /** Files with the same name go to different directories, so that each directory takes one run of {@link Clones#into}. */
-    private static List<Source> cloneAll(List<Source> sources, Path staging) throws IOException {
+    /** Files with the same name go to different directories, so that each directory takes one run of {@link Clones#cloneInto}. */
+    private static List<LocalFile> cloneAll(List<LocalFile> sources, Path staging) throws IOException {
         Map<Path, Integer> counts = new HashMap<>();
-        Map<Integer, List<Source>> rounds = new TreeMap<>();
-        for (Source source : sources) {
+        Map<Integer, List<LocalFile>> rounds = new TreeMap<>();
+        for (LocalFile source : sources) {
             rounds.computeIfAbsent(
                             counts.merge(source.file().getFileName(), 1, Integer::sum), round -> new ArrayList<>())
                     .add(source);
         }
-        List<Source> clones = new ArrayList<>();
-        for (Map.Entry<Integer, List<Source>> round : rounds.entrySet()) {
+        List<LocalFile> clones = new ArrayList<>();
+        for (Map.Entry<Integer, List<LocalFile>> round : rounds.entrySet()) {
             Path directory = Files.createDirectory(staging.resolve("clones-" + round.getKey()));
-            Clones.into(directory, round.getValue().stream().map(Source::file).toList());
+            Clones.cloneInto(
+                    directory, round.getValue().stream().map(LocalFile::file).toList());
             round.getValue().stream()
-                    .map(source -> source.at(directory.resolve(source.file().getFileName()), false))
+                    .map(source ->
+                            source.withFile(directory.resolve(source.file().getFileName()), false))
                     .filter(clone -> hasLength(clone.file(), clone.entry().sizeBytes()))
                     .forEach(clones::add);
         }

@@ -1,15 +1,15 @@
 package dev.banyan.overlay.files.release.receive;
 
 import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.base.platform.RawNames;
-import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
@@ -60,10 +60,10 @@ final class IncomingDirectory implements DirectoryCopy {
     /** A local file is not reused (see {@link FileAdoption}) if more than this many chunks of its new version have already arrived. */
     private static final int CARRIED_CHUNKS_MAX = 4;
 
-    private static final String ADOPTED = "adopted";
+    private static final String ADOPTION_STAGING_DIRECTORY = "adopted";
 
     private final TransferHeader header;
-    private final DirectoryHeader release;
+    private final DirectoryHeader directoryHeader;
     private final Path holder;
     private final Path root;
     private final FileChannel streamFile;
@@ -74,26 +74,26 @@ final class IncomingDirectory implements DirectoryCopy {
     private final FileOpener opener;
     private final RecursiveSync sync;
     private final PartialFiles files;
-    private final IncomingContentId id;
+    private final IncomingContentHasher id;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Chunks that arrived before the manifest was complete. */
-    private final BitSet inStream;
+    private final BitSet chunksInStreamFile;
 
     /** Chunks that have been written into their files since the node started. */
-    private final BitSet inFiles = new BitSet();
+    private final BitSet chunksInFiles = new BitSet();
 
     private final Optional<FileAdoption> adoption;
     private final CompletableFuture<Void> manifestKnown = new CompletableFuture<>();
 
     /** The paths of the adopted files, each with whether it is a hard link. Guarded by the lock. */
-    private final Map<String, Boolean> adopted = new HashMap<>();
+    private final Map<String, Boolean> isHardLinkByAdoptedPath = new HashMap<>();
 
     private volatile @Nullable ManifestIndex index;
     /** Why the contents could not be moved out of the stream file; some chunks may then be lost. Guarded by the lock. */
     private @Nullable IOException moveFailure;
 
-    private @Nullable ChunkFile committed;
+    private @Nullable ChunkFile committedStream;
     /** The transfer was aborted, and its files are deleted or being deleted. */
     private boolean removed;
     /** Whether the files are being given their final modes. */
@@ -129,8 +129,8 @@ final class IncomingDirectory implements DirectoryCopy {
             FileAdoption stored)
             throws IOException {
         this.header = header;
-        this.adoption = stored.isPromising() ? Optional.of(stored) : Optional.empty();
-        this.release = TransferKind.Directory.of(header).directory();
+        this.adoption = stored.mayFindFiles() ? Optional.of(stored) : Optional.empty();
+        this.directoryHeader = TransferKind.Directory.of(header).directory();
         this.holder = holder;
         this.root = Versions.filesIn(holder);
         this.streamFile = streamFile;
@@ -140,13 +140,13 @@ final class IncomingDirectory implements DirectoryCopy {
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
         this.files = new PartialFiles(opener);
-        this.id = new IncomingContentId(header, this::read);
-        this.inStream = (BitSet) storedChunks.clone();
+        this.id = new IncomingContentHasher(header, this::read);
+        this.chunksInStreamFile = (BitSet) storedChunks.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
             ManifestIndex known = unpack();
             index = known;
-            RecursiveDelete.delete(holder.resolve(ADOPTED));
+            RecursiveDelete.delete(holder.resolve(ADOPTION_STAGING_DIRECTORY));
             unlinkBlobs(known);
             manifestKnown.complete(null);
         } else {
@@ -159,15 +159,15 @@ final class IncomingDirectory implements DirectoryCopy {
         boolean isManifestComplete = false;
         lock.readLock().lock();
         try {
-            requireIntact();
+            requireNoMoveFailure();
             ManifestIndex known = index;
             if (known != null) {
-                place(known, position, bytes);
+                writeIntoFiles(known, position, bytes);
             } else {
                 stream.write(position, bytes);
-                mark(inStream, position, bytes.readableBytes());
-                synchronized (inStream) {
-                    isManifestComplete = position < release.manifestBytes() && hasWholeManifest();
+                markChunks(chunksInStreamFile, position, bytes.readableBytes());
+                synchronized (chunksInStreamFile) {
+                    isManifestComplete = position < directoryHeader.manifestBytes() && hasWholeManifest();
                 }
             }
         } finally {
@@ -176,7 +176,7 @@ final class IncomingDirectory implements DirectoryCopy {
         if (isManifestComplete) {
             lock.writeLock().lock();
             try {
-                placeIfPossible();
+                unpackIfManifestVerified();
             } finally {
                 lock.writeLock().unlock();
                 manifestKnown.complete(null);
@@ -187,7 +187,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /** Deletes earlier hard links to image blobs, so that a resumed transfer cannot write through them. Adoption links them again. */
     private void unlinkBlobs(ManifestIndex known) throws IOException {
-        for (ManifestReader entries = known.read(); entries.hasNext(); ) {
+        for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
             Path path = pathOf(entry);
             if (StoredImages.digestOf(entry).isPresent()
@@ -199,13 +199,13 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     @Override
-    public long entryBytes() {
+    public long metadataBytes() {
         ManifestIndex known = index;
-        return known == null ? 0 : (long) known.entries() * ENTRY_BYTES + release.manifestBytes();
+        return known == null ? 0 : (long) known.entryCount() * ENTRY_BYTES + directoryHeader.manifestBytes();
     }
 
     @Override
-    public boolean adoptsFiles() {
+    public boolean mayReuseFiles() {
         return adoption.isPresent();
     }
 
@@ -215,30 +215,30 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     @Override
-    public BitSet adoptFiles(Room room) throws IOException {
+    public BitSet reuseStoredFiles(SpaceReservation room) throws IOException {
         ManifestIndex known = index;
         if (known == null || adoption.isEmpty()) {
             return new BitSet();
         }
         try {
-            return adopt(adoption.get().stage(known, holder.resolve(ADOPTED), room));
+            return adopt(adoption.get().stage(known, holder.resolve(ADOPTION_STAGING_DIRECTORY), room));
         } finally {
-            RecursiveDelete.delete(holder.resolve(ADOPTED));
+            RecursiveDelete.delete(holder.resolve(ADOPTION_STAGING_DIRECTORY));
         }
     }
 
-    private BitSet adopt(List<FileAdoption.Source> staged) throws IOException {
+    private BitSet adopt(List<FileAdoption.LocalFile> staged) throws IOException {
         BitSet chunks = new BitSet();
         long runStart = 0;
         long runEnd = 0;
         lock.writeLock().lock();
         try {
-            for (FileAdoption.Source source : staged.stream()
-                    .sorted(Comparator.comparingLong(FileAdoption.Source::position))
+            for (FileAdoption.LocalFile source : staged.stream()
+                    .sorted(Comparator.comparingLong(FileAdoption.LocalFile::position))
                     .toList()) {
-                if (!removed && (source.isLink() || carryOver(source))) {
-                    Replacement.system().move(source.file(), pathOf(source.entry()));
-                    adopted.put(source.entry().path(), source.isLink());
+                if (!removed && (source.isLink() || copyArrivedChunksInto(source))) {
+                    AtomicRenamer.system().move(source.file(), pathOf(source.entry()));
+                    isHardLinkByAdoptedPath.put(source.entry().path(), source.isLink());
                     runStart = source.position() == runEnd ? runStart : source.position();
                     runEnd = source.position() + source.entry().sizeBytes();
                     int first = (int) ((runStart + header.chunkBytes() - 1) / header.chunkBytes());
@@ -253,12 +253,12 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /** Copies the chunks that have already arrived into a local file that is about to be adopted. Returns false if there are too many. */
-    private boolean carryOver(FileAdoption.Source source) throws IOException {
+    private boolean copyArrivedChunksInto(FileAdoption.LocalFile source) throws IOException {
         long end = source.position() + source.entry().sizeBytes();
         int first = (int) (source.position() / header.chunkBytes());
         int last = (int) ((end - 1) / header.chunkBytes());
-        BitSet stored = inFiles.get(first, last + 1);
-        stored.or(inStream.get(first, last + 1));
+        BitSet stored = chunksInFiles.get(first, last + 1);
+        stored.or(chunksInStreamFile.get(first, last + 1));
         if (stored.isEmpty() || !Files.exists(pathOf(source.entry()))) {
             return true;
         }
@@ -271,19 +271,20 @@ final class IncomingDirectory implements DirectoryCopy {
                 int length = (int) (Math.min(end, header.chunkOffset(first + chunk) + header.chunkBytes()) - from);
                 ByteBuf bytes = Unpooled.buffer(length);
                 read(source.entry(), from - source.position(), length, bytes);
-                Positional.write(candidate, from - source.position(), bytes);
+                PositionalIo.write(candidate, from - source.position(), bytes);
             }
         }
         return true;
     }
 
     private boolean hasWholeManifest() {
-        return inStream.nextClearBit(0) >= (release.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
+        return chunksInStreamFile.nextClearBit(0)
+                >= (directoryHeader.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
     }
 
     /** Once the manifest is verified, moves the contents that have arrived into their files. */
-    private void placeIfPossible() throws IOException {
-        requireIntact();
+    private void unpackIfManifestVerified() throws IOException {
+        requireNoMoveFailure();
         if (index == null && hasWholeManifest() && isManifestVerified()) {
             try {
                 index = unpack();
@@ -294,21 +295,21 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private void requireIntact() throws IOException {
+    private void requireNoMoveFailure() throws IOException {
         if (moveFailure != null) {
             throw moveFailure;
         }
     }
 
     private ManifestIndex unpack() throws IOException {
-        ManifestIndex known =
-                ManifestIndex.of(stream::read, release.manifestBytes(), header.fileBytes() - release.manifestBytes());
+        ManifestIndex known = ManifestIndex.of(
+                stream::read, directoryHeader.manifestBytes(), header.fileBytes() - directoryHeader.manifestBytes());
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
-        new Skeleton(holder, known).make();
+        new DirectorySkeleton(holder, known).create();
         if (isNew) {
             moveContents(known);
         }
-        stream.truncate(release.manifestBytes());
+        stream.truncate(directoryHeader.manifestBytes());
         return known;
     }
 
@@ -320,16 +321,16 @@ final class IncomingDirectory implements DirectoryCopy {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {
-            for (int last = inStream.length() - 1; last >= 0; ) {
+            for (int last = chunksInStreamFile.length() - 1; last >= 0; ) {
                 int first = Math.max(0, last + 1 - step);
                 for (int next = first; next <= last; next++) {
-                    if (inStream.get(next)) {
+                    if (chunksInStreamFile.get(next)) {
                         stream.read(header.chunkOffset(next), header.chunkLength(next), chunk.clear());
-                        place(known, header.chunkOffset(next), chunk);
+                        writeIntoFiles(known, header.chunkOffset(next), chunk);
                     }
                 }
-                stream.truncate(Math.max(release.manifestBytes(), header.chunkOffset(first)));
-                last = inStream.previousSetBit(first - 1);
+                stream.truncate(Math.max(directoryHeader.manifestBytes(), header.chunkOffset(first)));
+                last = chunksInStreamFile.previousSetBit(first - 1);
             }
         } finally {
             chunk.release();
@@ -338,26 +339,27 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private boolean isManifestVerified() throws IOException {
         ContentId digest = new ContentId();
-        digest.add(stream::read, 0, release.manifestBytes());
-        return digest.finish().equals(release.version());
+        digest.add(stream::read, 0, directoryHeader.manifestBytes());
+        return digest.finish().equals(directoryHeader.version());
     }
 
-    private void place(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
+    private void writeIntoFiles(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
-        int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
+        int head = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
         if (head > 0) {
             requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
         }
-        known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
-            if (!adopted.getOrDefault(file.path(), false)) {
-                files.write(file, pathOf(file), at, bytes.slice(bytes.readerIndex() + head + offset, count));
-            }
-        });
-        mark(inFiles, position, length);
-        sync.wrote(length);
+        known.forEachPiece(
+                position + head - directoryHeader.manifestBytes(), length - head, (file, at, offset, count) -> {
+                    if (!isHardLinkByAdoptedPath.getOrDefault(file.path(), false)) {
+                        files.write(file, pathOf(file), at, bytes.slice(bytes.readerIndex() + head + offset, count));
+                    }
+                });
+        markChunks(chunksInFiles, position, length);
+        sync.onBytesWritten(length);
     }
 
-    private void mark(BitSet chunks, long position, int length) {
+    private void markChunks(BitSet chunks, long position, int length) {
         synchronized (chunks) {
             chunks.set(
                     (int) (position / header.chunkBytes()), (int) ((position + length - 1) / header.chunkBytes()) + 1);
@@ -371,7 +373,7 @@ final class IncomingDirectory implements DirectoryCopy {
         try {
             stream.read(position, length, known);
             if (!known.equals(bytes)) {
-                throw ManifestReader.damaged("the source sent a different manifest for the same version");
+                throw ManifestReader.corruptManifest("the source sent a different manifest for the same version");
             }
         } finally {
             known.release();
@@ -393,18 +395,18 @@ final class IncomingDirectory implements DirectoryCopy {
     public void read(long position, int length, ByteBuf into) throws IOException {
         lock.readLock().lock();
         try {
-            requireIntact();
-            ChunkFile whole = committed;
+            requireNoMoveFailure();
+            ChunkFile whole = committedStream;
             ManifestIndex known = index;
             if (whole != null) {
                 whole.read(position, length, into);
             } else if (known == null) {
                 stream.read(position, length, into);
             } else {
-                int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
+                int head = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
                 stream.read(position, head, into);
-                known.pieces(
-                        position + head - release.manifestBytes(),
+                known.forEachPiece(
+                        position + head - directoryHeader.manifestBytes(),
                         length - head,
                         (file, at, offset, count) -> read(file, at, count, into));
             }
@@ -419,7 +421,7 @@ final class IncomingDirectory implements DirectoryCopy {
             throw new FileNotFoundException(path + " no longer exists");
         }
         try (FileChannel channel = openToRead(path);
-                DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
+                DirectFile reader = DirectFile.openForReading(path, channel, bypassesCache ? length : 0, opener)) {
             synchronized (files.lockOf(file)) {
                 new SparseFile(reader, file.sizeBytes()).read(position, length, into);
             }
@@ -446,9 +448,9 @@ final class IncomingDirectory implements DirectoryCopy {
             if (known == null || !isManifestVerified()) {
                 return false;
             }
-            for (ManifestReader entries = known.read(); entries.hasNext(); ) {
+            for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                boolean isWritten = entry.sizeBytes() > 0 && !adopted.getOrDefault(entry.path(), false);
+                boolean isWritten = entry.sizeBytes() > 0 && !isHardLinkByAdoptedPath.getOrDefault(entry.path(), false);
                 if (isWritten && !files.isUntouched(entry, pathOf(entry))) {
                     return false;
                 }
@@ -462,14 +464,14 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     @Override
-    public void complete() throws IOException {
+    public void extendToFullLength() throws IOException {
         if (index == null) {
             throw new IOException("the manifest does not match the announced digest");
         }
     }
 
     @Override
-    public void appear(BeforeName beforeName) throws IOException {
+    public void commit(CommitCallback beforeName) throws IOException {
         ManifestIndex known = index;
         if (known == null) {
             throw new IllegalStateException(header.id() + " is not complete");
@@ -477,15 +479,15 @@ final class IncomingDirectory implements DirectoryCopy {
         // Before the files get their final modes, which may forbid this node to read them.
         String content = id.finish();
         finishing = true;
-        boolean withOwners = release.withOwners() && ownersAllowed;
+        boolean withOwners = directoryHeader.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
-                .finish((file, contentAt) ->
-                        adopted.getOrDefault(file.path(), !withOwners && arrivedInOneChunk(file, contentAt)));
-        sync.await(known);
+                .finish((file, contentAt) -> isHardLinkByAdoptedPath.getOrDefault(
+                        file.path(), !withOwners && arrivedInOneChunk(file, contentAt)));
+        sync.syncAll(known);
         try (FileChannel manifest = PrivateFile.open(Versions.manifestIn(holder), opener)) {
             long done = 0;
-            while (done < release.manifestBytes()) {
-                done += streamFile.transferTo(done, release.manifestBytes() - done, manifest.position(done));
+            while (done < directoryHeader.manifestBytes()) {
+                done += streamFile.transferTo(done, directoryHeader.manifestBytes() - done, manifest.position(done));
             }
             manifest.truncate(done);
             manifest.force(true);
@@ -495,8 +497,8 @@ final class IncomingDirectory implements DirectoryCopy {
             if (removed) {
                 throw new IOException(header.id() + " was aborted");
             }
-            beforeName.about(root);
-            committed = committer.commit(holder, known, withOwners, content);
+            beforeName.beforeCommit(root);
+            committedStream = committer.commit(holder, known, withOwners, content);
         } finally {
             lock.writeLock().unlock();
         }
@@ -504,10 +506,10 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /** Whether a single chunk has delivered the whole file since the node started. */
     private boolean arrivedInOneChunk(ManifestEntry file, long contentAt) {
-        long from = release.manifestBytes() + contentAt;
+        long from = directoryHeader.manifestBytes() + contentAt;
         long chunk = from / header.chunkBytes();
-        synchronized (inFiles) {
-            return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && inFiles.get((int) chunk);
+        synchronized (chunksInFiles) {
+            return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && chunksInFiles.get((int) chunk);
         }
     }
 
@@ -515,7 +517,7 @@ final class IncomingDirectory implements DirectoryCopy {
     public void remove() throws IOException {
         lock.writeLock().lock();
         try {
-            if (committed == null) {
+            if (committedStream == null) {
                 removed = true;
                 RecursiveDelete.delete(holder);
             }
@@ -527,7 +529,7 @@ final class IncomingDirectory implements DirectoryCopy {
     @Override
     public void close() throws IOException {
         id.close();
-        ChunkFile whole = committed;
+        ChunkFile whole = committedStream;
         if (whole != null) {
             whole.close();
         }

@@ -21,7 +21,7 @@ record OutcomeStore(Path directory) {
     private static final String SUFFIX = ".json";
 
     /** How long a damaged outcome file is kept: far longer than a transfer is on offer. */
-    private static final Duration DAMAGED_KEEP = Duration.ofDays(7);
+    private static final Duration DAMAGED_FILE_RETENTION = Duration.ofDays(7);
 
     /** All outcomes, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
     List<StoredOutcome> load() {
@@ -43,7 +43,8 @@ record OutcomeStore(Path directory) {
                     LOG.warn("cannot read the transfer outcome {}: {}", file, e.toString());
                     if (!JsonFile.isDamage(e)
                             || !file.toString().endsWith(SUFFIX)
-                            || System.currentTimeMillis() - file.toFile().lastModified() > DAMAGED_KEEP.toMillis()) {
+                            || System.currentTimeMillis() - file.toFile().lastModified()
+                                    > DAMAGED_FILE_RETENTION.toMillis()) {
                         delete(file);
                     }
                 }
@@ -85,6 +86,7 @@ record OutcomeStore(Path directory) {
     }
 
     private Path fileOf(FileOrder.Key key) {
-        return directory.resolve(Digests.token(key.target()) + "-" + Digests.token(key.transfer()) + SUFFIX);
+        return directory.resolve(
+                Digests.fileNameToken(key.target()) + "-" + Digests.fileNameToken(key.transfer()) + SUFFIX);
     }
 }

@@ -70,9 +70,9 @@ final class PartialFiles {
                 ChangeWatch.setReadOnly(path);
             }
             SparseFile content = new SparseFile(direct, file.sizeBytes());
-            long endBytes = content.writeAndMeasure(position, bytes);
+            long endBytes = content.writeAndGetMinLength(position, bytes);
             if (extend) {
-                content.complete();
+                content.extendToFullLength();
             }
             return endBytes;
         }
@@ -92,6 +92,6 @@ final class PartialFiles {
         FileStatus status = FileStatus.of(path);
         return !modified
                 && status.sizeBytes() == file.sizeBytes()
-                && DirectoryContent.isTimeOf(file.modified(), status.modified());
+                && DirectoryContent.isSameModificationTime(file.modified(), status.modified());
     }
 }

@@ -26,7 +26,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     private volatile Hooks.@Nullable PendingRun hook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
-    private volatile boolean hasResult;
+    private volatile boolean sawFinalState;
     private volatile Optional<String> requiredContent = Optional.empty();
 
     /** @param isAuthentic whether the transfer may start a hook; a repeated release is reported before its signature is verified */
@@ -39,12 +39,12 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Marks the transfer as a single file that this member stores. Call before the transfer runs. */
-    public void delivers(ReceivedFiles.Delivery file) {
+    public void setFileDelivery(ReceivedFiles.Delivery file) {
         delivery = file;
     }
 
     /** Allows the version to be stored only if it has this content ID. Call before the transfer runs. */
-    public void requires(Optional<String> contentId) {
+    public void requireContentId(Optional<String> contentId) {
         requiredContent = contentId;
     }
 
@@ -60,7 +60,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Returns the guard that decides whether the file may be committed. */
-    public CommitGuard admission() {
+    public CommitGuard commitGuard() {
         return Objects.requireNonNullElse(delivery, CommitGuard.ALWAYS);
     }
 
@@ -74,12 +74,12 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Whether the state says that a file which was received earlier has been modified or removed since. */
-    public boolean isLeftAlone(MemberState state) {
+    public boolean isModifiedRepeat(MemberState state) {
         return state instanceof MemberState.Failed && repeatedFile().isPresent();
     }
 
     /** A file is about to be committed. Directories are reported through {@link #activating}. Blocking. */
-    public void naming(Path target, Path staged, boolean wasThere) throws StoreException {
+    public void beforeFileCommit(Path target, Path staged, boolean wasThere) throws StoreException {
         if (header.kind().isDirectory() || repeatedFile().isPresent()) {
             return;
         }
@@ -87,7 +87,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         prepareCommit(target, staged, "", wasThere);
         ReceivedFiles.Delivery file = delivery;
         if (file != null && hook != null) {
-            file.hookIsDue();
+            file.markHookDue();
         }
     }
 
@@ -105,7 +105,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         Optional<String> refusal =
                 reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
         if (refusal.isPresent()) {
-            throw StoreException.refused(refusal.get());
+            throw StoreException.nameRefused(refusal.get());
         }
     }
 
@@ -113,7 +113,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     private void prepareCommit(Path target, Path staged, String version, boolean wasThere) throws StoreException {
         clock.raise(header.stamp().millis());
         unchanged = wasThere;
-        if (hooks.areStartedBy(header) && isAuthentic.getAsBoolean()) {
+        if (hooks.isEnabledFor(header) && isAuthentic.getAsBoolean()) {
             hook = hooks.prepare(header, target, staged, version, wasThere);
         }
     }
@@ -137,7 +137,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     public void stateChanged(MemberState state, Consumer<MemberState> next) {
         Hooks.PendingRun pending = hook;
         if (pending != null && state.isFinal()) {
-            hasResult = true;
+            sawFinalState = true;
         }
         boolean succeeded = state instanceof MemberState.Verified || (state.isFinal() && isRepeat());
         if (!succeeded) {
@@ -146,9 +146,9 @@ public final class ReceiveCompletion implements Activation.Listener {
             }
             next.accept(state);
         } else if (repeatedFile().isPresent()) {
-            reportAgain(repeatedFile().get(), next);
+            reportEarlierHook(repeatedFile().get(), next);
         } else if (pending != null) {
-            next.accept(new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)));
+            next.accept(new MemberState.Verified(Optional.of(HookRun.IN_PROGRESS)));
             hooks.run(pending, run -> hookEnded(run, next));
         } else {
             next.accept(
@@ -159,16 +159,17 @@ public final class ReceiveCompletion implements Activation.Listener {
     /** The transfer has ended and its disk work is done. A commit that was under way reports no state, so its hook is started here. */
     public void transferEnded() {
         Hooks.PendingRun pending = hook;
-        if (pending != null && !hasResult) {
+        if (pending != null && !sawFinalState) {
             hooks.runIfCommitted(pending, run -> hookEnded(run, state -> {}));
         }
     }
 
-    private void reportAgain(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
+    private void reportEarlierHook(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
         Optional<HookRun> last = file.hook();
-        next.accept(new MemberState.Verified(last.map(run -> HookRun.UNDER_WAY).or(this::skippedHook)));
-        last.ifPresent(
-                known -> hooks.report(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
+        next.accept(
+                new MemberState.Verified(last.map(run -> HookRun.IN_PROGRESS).or(this::skippedHook)));
+        last.ifPresent(known ->
+                hooks.reportEarlierRun(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
     }
 
     /** Runs on the hooks' scheduler thread, which also writes their records. */
@@ -184,13 +185,13 @@ public final class ReceiveCompletion implements Activation.Listener {
     private Optional<HookRun> skippedHook() {
         Activation known = activation;
         boolean isSkipped = header.kind().isRollback()
-                ? known != null && known.senders().stream().anyMatch(hooks::areStartedBy)
-                : (known != null || delivery != null) && hooks.areSkippedBy(header);
+                ? known != null && known.senders().stream().anyMatch(hooks::isEnabledFor)
+                : (known != null || delivery != null) && hooks.isSkippedFor(header);
         return isSkipped ? Optional.of(HookRun.skipped(header.source().name())) : Optional.empty();
     }
 
     /** Returns the state to report: a rollback to a modified copy takes effect, but is reported as failed. */
-    public MemberState reported(MemberState state) {
+    public MemberState stateToReport(MemberState state) {
         Activation known = activation;
         if (known == null || known.damage().isEmpty() || !(state instanceof MemberState.Verified verified)) {
             return state;
@@ -198,7 +199,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         if (!verified.isSettled()) {
             return new MemberState.Receiving(0);
         }
-        String hookFailure = verified.hook().filter(run -> !run.worked()).isPresent() ? " and the hook failed" : "";
+        String hookFailure = verified.hook().filter(run -> !run.succeeded()).isPresent() ? " and the hook failed" : "";
         return new MemberState.Failed("rolled back, but its copy is modified" + hookFailure + ": "
                 + known.damage().get());
     }

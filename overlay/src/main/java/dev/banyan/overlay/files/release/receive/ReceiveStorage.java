@@ -42,7 +42,7 @@ public record ReceiveStorage(
     }
 
     /** Runs blocking work on the disk pool; fails if the pool is full or closed. */
-    public <T> CompletableFuture<T> onDisk(Callable<T> work) {
+    public <T> CompletableFuture<T> runOnDiskPool(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean accepted = disk.offer(() -> {
             try {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.release.receive;
 
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
@@ -12,10 +12,10 @@ import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
-import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.overlay.files.release.manifest.DirectoryContent;
-import dev.banyan.overlay.files.release.manifest.Owners;
+import dev.banyan.overlay.files.release.manifest.OwnerApplier;
 import dev.banyan.overlay.files.release.scan.DirectoryScan;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.overlay.files.release.store.Integrity;
@@ -70,7 +70,7 @@ public final class ReceivedDirectories implements DirectoryStore {
             Reservations reservations,
             Activation.Listener listener,
             Optional<Path> verifiedLayout) {
-        this.ownersAllowed = ownersAllowed && Owners.canPreserve();
+        this.ownersAllowed = ownersAllowed && OwnerApplier.canPreserve();
         this.opener = opener;
         this.budget = budget;
         this.pruning = pruning;
@@ -80,7 +80,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     /** Returns a copy of this store for one transfer, which calls the given listener before it activates a version. */
-    public ReceivedDirectories reportingTo(Activation.Listener other) {
+    public ReceivedDirectories withActivationListener(Activation.Listener other) {
         return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
     }
 
@@ -88,7 +88,7 @@ public final class ReceivedDirectories implements DirectoryStore {
      * Returns a copy of this store that takes the blobs of an image from a local OCI layout. The blobs are hard-linked without being
      * read, so they must match their digests, and must never be written again.
      */
-    public ReceivedDirectories linkingFrom(Path layout) {
+    public ReceivedDirectories withBlobsLinkedFrom(Path layout) {
         return new ReceivedDirectories(
                 ownersAllowed, opener, pruning, budget, reservations, listener, Optional.of(layout));
     }
@@ -129,7 +129,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public Path nameOf(Path target, TransferHeader header) {
+    public Path unversionedPath(Path target, TransferHeader header) {
         String name = header.fileName();
         int end = name.length() - SUPPLY_DIGITS - 1;
         return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
@@ -141,16 +141,16 @@ public final class ReceivedDirectories implements DirectoryStore {
     public String describe(TransferHeader header) {
         String name = header.fileName();
         return header.kind().isRequestedCopy()
-                ? StoredImages.readable(name.substring(0, Math.max(0, name.length() - SUPPLY_DIGITS - 1)))
+                ? StoredImages.readableName(name.substring(0, Math.max(0, name.length() - SUPPLY_DIGITS - 1)))
                 : name;
     }
 
-    private Activations activations(Path target, TransferHeader header) throws StoreException {
-        Path name = nameOf(target, header);
+    private VersionActivator activations(Path target, TransferHeader header) throws StoreException {
+        Path name = unversionedPath(target, header);
         if (header.kind().isRequestedCopy() && name.equals(target)) {
-            throw StoreException.refused(header.fileName() + " does not name a version of a directory");
+            throw StoreException.nameRefused(header.fileName() + " does not name a version of a directory");
         }
-        return new Activations(new Versions(name, opener), header, listener, pruning.clock());
+        return new VersionActivator(new Versions(name, opener), header, listener, pruning.clock());
     }
 
     private static boolean isRelease(TransferHeader header) {
@@ -158,28 +158,28 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public void require(Path target, TransferHeader header) throws StoreException {
+    public void checkReceivable(Path target, TransferHeader header) throws StoreException {
         DirectoryHeader directory = TransferKind.Directory.of(header).directory();
         int format = directory.format();
         if (format != DirectoryHeader.FORMAT) {
-            throw StoreException.refused("cannot receive the directory " + header.fileName()
+            throw StoreException.nameRefused("cannot receive the directory " + header.fileName()
                     + ": it was sent in the newer format " + format + "; upgrade Banyan on this node");
         }
         try {
-            Activations activations = activations(target, header);
+            VersionActivator activations = activations(target, header);
             Versions versions = activations.versions();
-            requireLength(versions.target());
-            versions.requireName();
+            requireNameFits(versions.target());
+            versions.requireNameUsable();
             boolean isRepeat = activations.isRepeat(versions.history());
             if (header.kind().isRollback()) {
-                activations.requireTarget();
+                activations.requireRollbackTarget();
             } else if (isRelease(header)) {
-                if (isRepeat && isDamaged(versions)) {
-                    throw activations.repeated();
+                if (isRepeat && isCurrentVersionDamaged(versions)) {
+                    throw activations.reportRepeatAndRefuse();
                 }
                 Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
                 if (refusal.isPresent()) {
-                    throw StoreException.refused(refusal.get());
+                    throw StoreException.nameRefused(refusal.get());
                 }
             }
         } catch (IOException e) {
@@ -187,20 +187,21 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    private boolean isDamaged(Versions versions) throws IOException {
+    private boolean isCurrentVersionDamaged(Versions versions) throws IOException {
         return versions.current()
-                .flatMap(current -> Integrity.damage(current, opener))
+                .flatMap(current -> Integrity.findDamage(current, opener))
                 .isPresent();
     }
 
     /** Fails if the name of the target's versions directory, which is longer than the target's own, would exceed the length limit. */
-    private static void requireLength(Path target) throws StoreException {
+    private static void requireNameFits(Path target) throws StoreException {
         String name = String.valueOf(target.getFileName());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
-        String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
+        String versions =
+                String.valueOf(StoredName.hiddenVersionsDirectory(target).getFileName());
         int bytesMax = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > bytesMax) {
-            throw StoreException.refused(
+            throw StoreException.nameRefused(
                     "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME_CHARS))
                             + "...: its name has " + bytes + " bytes, the maximum is " + bytesMax
                             + "; send it under a shorter name");
@@ -208,32 +209,32 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public Optional<SourceContent> existing(Path target, TransferHeader header) {
+    public Optional<SourceContent> openIncomingVersion(Path target, TransferHeader header) {
         try {
-            return isRelease(header) ? storedCopy(activations(target, header)) : Optional.empty();
+            return isRelease(header) ? openStoredCopy(activations(target, header)) : Optional.empty();
         } catch (IOException e) {
             LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
         }
     }
 
-    private Optional<SourceContent> storedCopy(Activations activations) throws IOException {
+    private Optional<SourceContent> openStoredCopy(VersionActivator activations) throws IOException {
         DirectoryHeader directory =
                 TransferKind.Directory.of(activations.header()).directory();
         Versions versions = activations.versions();
-        Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
+        Optional<StoredVersion> known = versions.findAndReserve(new VersionId(directory.version(), ""));
         // Files that the application has added require a fresh copy, unless the release is a repeat.
         if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
             return Optional.empty();
         }
         return Optional.of(known.get().open(opener, () -> {
-            activations.releaseAgain(known.get());
+            activations.releaseStoredCopy(known.get());
             pruning.schedule(versions);
         }));
     }
 
     @Override
-    public Optional<SourceContent> previous(Path target) throws IOException {
+    public Optional<SourceContent> openCurrentVersion(Path target) throws IOException {
         Versions versions = new Versions(target, opener);
         Optional<StoredVersion> current = versions.current();
         try {
@@ -262,47 +263,48 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet storedChunks)
             throws IOException {
-        Activations activations = activations(target, header);
+        VersionActivator activations = activations(target, header);
         if (header.kind().isRollback()) {
             return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
         }
         FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
         IncomingDirectory.Committer committer = (holder, index, withOwners, content) -> {
-            VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+            VersionMetadata metadata = VersionMetadata.of(header, content, index.entryCount(), withOwners);
             StoredVersion version =
                     isRelease(header) ? activations.release(holder, metadata) : activations.store(holder, metadata);
             pruning.schedule(activations.versions());
-            return DirectoryContent.arrived(
+            return DirectoryContent.ofValidated(
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
-                    .located(version.files()::resolve, !activations.versions().holdsImages());
+                    .withLocator(
+                            version.files()::resolve, !activations.versions().holdsImages());
         };
         return new IncomingDirectory(header, tree, stream, storedChunks, ownersAllowed, committer, opener, adoption);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
     public void rollBack(Path receiveDirectory, TransferHeader rollback) throws IOException {
-        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        VersionActivator activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
         activations.rollBack();
         pruning.schedule(activations.versions());
     }
 
     /** Whether this member must download the version of a rollback before it can apply the rollback. */
     public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
-        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
-        activations.versions().requireName();
-        History history = activations.versions().history();
+        VersionActivator activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.versions().requireNameUsable();
+        VersionHistory history = activations.versions().history();
         boolean isOffered = TransferKind.Rollback.of(rollback)
                 .target()
                 .isOfferedTo(member, history.current().isPresent());
         return isOffered
-                && Links.system().canLink(receiveDirectory)
-                && history.judge(rollback.stamp()) == History.Verdict.APPLY
-                && activations.findTarget().isEmpty();
+                && FileLinks.system().canLink(receiveDirectory)
+                && history.judge(rollback.stamp()) == VersionHistory.Verdict.APPLY
+                && activations.findRollbackTarget().isEmpty();
     }
 
     /** Opens a stored version as a {@link TransferKind.Supply}; empty if this member does not have it. The caller closes the content. */
-    public Optional<SentDirectory> supply(Path receiveDirectory, String name, VersionId id) throws IOException {
-        Optional<StoredVersion> found = versions(receiveDirectory, name).take(id);
+    public Optional<SentDirectory> openSupply(Path receiveDirectory, String name, VersionId id) throws IOException {
+        Optional<StoredVersion> found = versions(receiveDirectory, name).findAndReserve(id);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -315,7 +317,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     /** The clock reading of the last release or rollback of a name that took effect here; 0 if there is none. */
-    public long appliedMillis(Path receiveDirectory, String name) throws IOException {
+    public long lastAppliedStampMillis(Path receiveDirectory, String name) throws IOException {
         return versions(receiveDirectory, name).history().applied().millis();
     }
 
@@ -324,16 +326,16 @@ public final class ReceivedDirectories implements DirectoryStore {
      *
      * @param version the version ID that the hook was given, in 64 hexadecimal digits
      */
-    public void hookSucceeded(Path target, String version) {
+    public void recordHookSuccess(Path target, String version) {
         try {
-            new Versions(target, opener).hookSucceeded(version);
+            new Versions(target, opener).recordHookSuccess(version);
         } catch (IOException e) {
             LOG.warn("cannot record that the hook for {} succeeded: {}", target, e.toString());
         }
     }
 
     /** Call when a node starts. Prunes, and computes the missing content IDs of versions that share a manifest. */
-    public void sweepAll(Path receiveDirectory) {
+    public void pruneAndIdentifyAll(Path receiveDirectory) {
         try {
             for (String name : VersionLayout.names(receiveDirectory)) {
                 Versions versions = new Versions(receiveDirectory.resolve(name), opener);
@@ -343,7 +345,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                         .toList();
                 for (String manifest : manifests) {
                     if (manifests.indexOf(manifest) != manifests.lastIndexOf(manifest)) {
-                        versions.identify(manifest);
+                        versions.computeMissingContentIds(manifest);
                     }
                 }
             }

@@ -43,7 +43,7 @@ public final class ReceivedFiles {
     // Guarded by this object, which is never held during disk work.
     private final FileOrder order;
     private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
-    private long lastNumber;
+    private long lastOutcomeNumber;
 
     /**
      * Reads the stored outcomes and clock reading. Blocking.
@@ -63,7 +63,7 @@ public final class ReceivedFiles {
         for (StoredOutcome storedOutcome : outcomes.map(OutcomeStore::load).orElse(List.of())) {
             order.record(storedOutcome.key(), storedOutcome.outcome());
             Optional.ofNullable(storedOutcome.hook()).ifPresent(run -> hooks.put(storedOutcome.key(), run));
-            lastNumber = storedOutcome.number();
+            lastOutcomeNumber = storedOutcome.number();
         }
     }
 
@@ -79,9 +79,9 @@ public final class ReceivedFiles {
                 header.id().toString(), directory.toAbsolutePath().normalize() + File.separator + header.fileName());
         List<FileOrder.Key> superseded;
         synchronized (this) {
-            superseded = order.announced(key, group, header.stamp().millis());
+            superseded = order.recordAnnouncement(key, group, header.stamp().millis());
         }
-        superseded.forEach(earlier -> disk.execute(() -> store(earlier)));
+        superseded.forEach(earlier -> disk.execute(() -> storeAndEvict(earlier)));
         return new Delivery(key);
     }
 
@@ -94,7 +94,7 @@ public final class ReceivedFiles {
     }
 
     /** Stores the current outcome of a transfer, and deletes the outcomes that it evicts. */
-    private void store(FileOrder.Key key) {
+    private void storeAndEvict(FileOrder.Key key) {
         write(key);
         List<FileOrder.Key> evicted;
         synchronized (this) {
@@ -114,7 +114,7 @@ public final class ReceivedFiles {
         return order.outcome(key)
                 .map(outcome -> new StoredOutcome(
                         StoredOutcome.FORMAT,
-                        ++lastNumber,
+                        ++lastOutcomeNumber,
                         key.transfer(),
                         key.target(),
                         outcome.supersededBy(),
@@ -139,7 +139,7 @@ public final class ReceivedFiles {
     /** One transfer of a file to this member. A repeat is admitted only to compare an unmodified file and serve it to other members. */
     public final class Delivery implements CommitGuard {
         private final FileOrder.Key key;
-        private final AtomicBoolean over = new AtomicBoolean();
+        private final AtomicBoolean hasEnded = new AtomicBoolean();
         private volatile boolean repeat;
         private volatile boolean hookDue;
 
@@ -148,50 +148,50 @@ public final class ReceivedFiles {
         }
 
         @Override
-        public void require() throws StoreException {
+        public void checkAllowed() throws StoreException {
             synchronized (lockOf(key)) {
-                check(true);
+                requireCommittable(true);
             }
         }
 
         @Override
         public void commit(boolean wasThere, Step step) throws IOException {
             synchronized (lockOf(key)) {
-                check(wasThere);
+                requireCommittable(wasThere);
                 step.run();
                 Outcome finished = new Outcome("", fingerprint(key.target()));
                 synchronized (ReceivedFiles.this) {
                     order.record(key, finished);
                     if (hookDue) {
-                        hooks.put(key, HookRun.UNDER_WAY);
+                        hooks.put(key, HookRun.IN_PROGRESS);
                     }
                 }
-                store(key);
+                storeAndEvict(key);
             }
         }
 
-        private void check(boolean mayBeThere) throws StoreException {
+        private void requireCommittable(boolean mayMatchExistingFile) throws StoreException {
             Outcome outcome = outcome(key).orElse(null);
             if (outcome == null) {
                 if (outcomes.isPresent() && outcomes.get().has(key)) {
-                    throw StoreException.refused(
+                    throw StoreException.nameRefused(
                             key.target()
                                     + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
                 }
                 return;
             }
             if (!outcome.isFinished()) {
-                throw StoreException.refused("superseded by a later send (" + outcome.supersededBy()
+                throw StoreException.nameRefused("superseded by a later send (" + outcome.supersededBy()
                         + "); run the command again to deliver this file");
             }
             repeat = true;
             String now = fingerprint(key.target());
-            if (!mayBeThere || now.isEmpty() || !now.equals(outcome.fingerprint())) {
-                throw StoreException.refused(key.target() + " was received earlier and is left as it is");
+            if (!mayMatchExistingFile || now.isEmpty() || !now.equals(outcome.fingerprint())) {
+                throw StoreException.nameRefused(key.target() + " was received earlier and is left as it is");
             }
         }
 
-        /** Whether this member finished the transfer earlier; valid after {@link #require} or {@link #commit}. */
+        /** Whether this member finished the transfer earlier; valid after {@link #checkAllowed} or {@link #commit}. */
         public boolean isRepeat() {
             return repeat;
         }
@@ -201,7 +201,7 @@ public final class ReceivedFiles {
         }
 
         /** Records that a hook will run for the file. Call within the step of {@link #commit}. */
-        public void hookIsDue() {
+        public void markHookDue() {
             hookDue = true;
         }
 
@@ -227,8 +227,8 @@ public final class ReceivedFiles {
         public void ended() {
             synchronized (ReceivedFiles.this) {
                 // A repeated call must not end a new offer of the same transfer.
-                if (!over.getAndSet(true)) {
-                    order.ended(key);
+                if (!hasEnded.getAndSet(true)) {
+                    order.recordOfferEnded(key);
                 }
             }
         }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RecursiveSync {
     private static final Logger LOG = LoggerFactory.getLogger(RecursiveSync.class);
-    private static final int ONE_BY_ONE_MAX = 32;
-    private static final int MINUTES_MAX = 30;
+    private static final int INDIVIDUAL_SYNCS_MAX = 32;
+    private static final int SYNC_TIMEOUT_MINUTES = 30;
 
     /** A background sync starts after this many bytes. The kernel alone would leave 30 s of writes for the end. */
     private static final long BACKGROUND_SYNC_BYTES = 32 << 20;
@@ -34,9 +34,9 @@ final class RecursiveSync {
     private final Path root;
     private final FileOpener opener;
     private long unsyncedBytes;
-    private long beganNanos = System.nanoTime();
+    private long lastSyncStartNanos = System.nanoTime();
 
-    private @Nullable Process running;
+    private @Nullable Process syncProcess;
 
     /** The {@code sync} program is missing or has failed. The kernel reports a write error only once, so a retry proves nothing. */
     private boolean failed;
@@ -47,17 +47,18 @@ final class RecursiveSync {
     }
 
     /** Counts bytes that were written to the files, and starts a background sync if one is due. Does not wait; any thread. */
-    synchronized void wrote(int bytes) {
+    synchronized void onBytesWritten(int bytes) {
         unsyncedBytes += bytes;
-        boolean due = unsyncedBytes >= BACKGROUND_SYNC_BYTES && System.nanoTime() - beganNanos >= BACKGROUND_SYNC_NANOS;
-        if (due && (running == null || !running.isAlive())) {
+        boolean due = unsyncedBytes >= BACKGROUND_SYNC_BYTES
+                && System.nanoTime() - lastSyncStartNanos >= BACKGROUND_SYNC_NANOS;
+        if (due && (syncProcess == null || !syncProcess.isAlive())) {
             startProgram();
         }
     }
 
-    void await(ManifestIndex index) throws IOException {
-        if (index.entries() <= ONE_BY_ONE_MAX || !syncFileSystem()) {
-            ManifestReader entries = index.read();
+    void syncAll(ManifestIndex index) throws IOException {
+        if (index.entryCount() <= INDIVIDUAL_SYNCS_MAX || !syncFileSystem()) {
+            ManifestReader entries = index.newReader();
             while (entries.hasNext()) {
                 ManifestEntry entry = entries.next();
                 Path path = root.resolve(RawNames.toPath(entry.path()));
@@ -84,10 +85,10 @@ final class RecursiveSync {
             return;
         }
         unsyncedBytes = 0;
-        beganNanos = System.nanoTime();
+        lastSyncStartNanos = System.nanoTime();
         try {
-            running = FileSystemSync.start(OperatingSystem.current(), root).orElse(null);
-            failed = running == null;
+            syncProcess = FileSystemSync.start(OperatingSystem.current(), root).orElse(null);
+            failed = syncProcess == null;
         } catch (IOException e) {
             LOG.debug("cannot run 'sync' for {}", root, e);
             failed = true;
@@ -95,13 +96,13 @@ final class RecursiveSync {
     }
 
     private void awaitProgram() {
-        Process sync = running;
+        Process sync = syncProcess;
         if (sync == null) {
             return;
         }
-        running = null;
+        syncProcess = null;
         try {
-            failed |= !sync.waitFor(MINUTES_MAX, TimeUnit.MINUTES) || sync.exitValue() != 0;
+            failed |= !sync.waitFor(SYNC_TIMEOUT_MINUTES, TimeUnit.MINUTES) || sync.exitValue() != 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             failed = true;

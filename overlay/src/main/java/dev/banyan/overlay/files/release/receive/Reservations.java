@@ -13,7 +13,7 @@ public final class Reservations {
     @FunctionalInterface
     public interface Source {
         /** Whether a name in a receive directory, given as an absolute and normalized path, is managed by a deployment. Must not block. */
-        boolean follows(Path directory, String name);
+        boolean isDeployed(Path directory, String name);
     }
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
@@ -32,7 +32,7 @@ public final class Reservations {
         Stream<String> owners = name.endsWith(SharedStorage.SUFFIX)
                 ? Stream.of(name, name.substring(0, name.length() - SharedStorage.SUFFIX.length()))
                 : Stream.of(name);
-        return owners.filter(owner -> sources.stream().anyMatch(source -> source.follows(normalized, owner)))
+        return owners.filter(owner -> sources.stream().anyMatch(source -> source.isDeployed(normalized, owner)))
                 .findFirst()
                 .map(owner -> "refused: " + owner
                         + " follows a deployment; use 'banyan deploy', or end it with 'banyan deployment remove'");

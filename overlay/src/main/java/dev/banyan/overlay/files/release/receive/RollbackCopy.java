@@ -9,7 +9,7 @@ import java.io.IOException;
  *
  * @param after runs after the rollback has activated its version
  */
-record RollbackCopy(Activations activations, Runnable after) implements DirectoryCopy {
+record RollbackCopy(VersionActivator activations, Runnable after) implements DirectoryCopy {
     @Override
     public void write(long position, ByteBuf bytes) {
         throw new IllegalStateException("a rollback has no bytes");
@@ -21,13 +21,13 @@ record RollbackCopy(Activations activations, Runnable after) implements Director
     }
 
     @Override
-    public void complete() {
+    public void extendToFullLength() {
         // Nothing can be missing.
     }
 
     @Override
-    public void appear(BeforeName beforeName) throws IOException {
-        beforeName.about(activations.versions().target());
+    public void commit(CommitCallback beforeName) throws IOException {
+        beforeName.beforeCommit(activations.versions().target());
         activations.rollBack();
         after.run();
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoredClock {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);
-    private static final String NAME = "clock";
+    private static final String FILE_NAME = "clock";
     private static final int FORMAT = 1;
 
     /** The components are JSON fields on disk. */
@@ -29,7 +29,7 @@ public final class StoredClock {
 
     private final Optional<Path> directory;
     private final Executor disk;
-    private final InstantSource wall;
+    private final InstantSource wallClock;
     private final long resumeMillis;
     private final AtomicLong highestMillis = new AtomicLong();
     private final WarningBackoff warnings = new WarningBackoff();
@@ -41,12 +41,14 @@ public final class StoredClock {
      * @param directory created when needed; if empty, nothing is stored
      * @param disk stores readings that arise on an event loop; may reject a task
      */
-    public StoredClock(Optional<Path> directory, Executor disk, InstantSource wall) {
+    public StoredClock(Optional<Path> directory, Executor disk, InstantSource wallClock) {
         this.directory = directory;
         this.disk = disk;
-        this.wall = wall;
-        this.stored = directory.map(in -> read(in.resolve(NAME), wall.millis())).orElse(ClockMark.NONE);
-        this.resumeMillis = stored.resumeMillis(wall.millis());
+        this.wallClock = wallClock;
+        this.stored = directory
+                .map(in -> read(in.resolve(FILE_NAME), wallClock.millis()))
+                .orElse(ClockMark.NONE);
+        this.resumeMillis = stored.resumeMillis(wallClock.millis());
     }
 
     private static ClockMark read(Path file, long wallMillis) {
@@ -72,20 +74,20 @@ public final class StoredClock {
 
     /** Ensures that the clock resumes at or above this reading after a restart. Blocks if the mark must be written. */
     public void raise(long millis) {
-        if (isDue(millis)) {
+        if (observeAndCheckWriteDue(millis)) {
             write(millis);
         }
     }
 
     /** As {@link #raise}, but in the background, and only for a reading that is higher than all before it. */
-    public void raiseLater(long millis) {
-        if (millis > highestMillis.get() && isDue(millis)) {
+    public void raiseInBackground(long millis) {
+        if (millis > highestMillis.get() && observeAndCheckWriteDue(millis)) {
             disk.execute(() -> write(millis));
         }
     }
 
-    private boolean isDue(long millis) {
-        long now = wall.millis();
+    private boolean observeAndCheckWriteDue(long millis) {
+        long now = wallClock.millis();
         if (directory.isEmpty() || !ReleaseClock.isPlausible(millis, now)) {
             return false;
         }
@@ -94,7 +96,7 @@ public final class StoredClock {
     }
 
     private synchronized void write(long millis) {
-        long now = wall.millis();
+        long now = wallClock.millis();
         if (stored.covers(millis, now)) {
             return;
         }
@@ -102,10 +104,10 @@ public final class StoredClock {
         ClockMark mark = ClockMark.of(Math.max(highestMillis.get(), resumeMillis), now);
         try {
             AtomicFile.at(in).createDirectories();
-            JsonFile.write(in.resolve(NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
+            JsonFile.write(in.resolve(FILE_NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
             stored = mark;
         } catch (IOException e) {
-            if (warnings.takeDue(System.nanoTime())) {
+            if (warnings.shouldLog(System.nanoTime())) {
                 LOG.warn(
                         "cannot record the clock reading in {}, so a send after a restart may lose to an earlier one: {}",
                         in,

@@ -33,13 +33,14 @@ public final class AttributeCheck {
     private static final String ACL = "system.posix_acl_";
 
     /** The attributes to report. Omits SELinux labels and the like: every file has one, and the recipient's policy assigns its own. */
-    private static final String NAMES = "^(security\\.capability$|system\\.posix_acl_|user\\.|trusted\\.)";
+    private static final String REPORTED_ATTRIBUTES =
+            "^(security\\.capability$|system\\.posix_acl_|user\\.|trusted\\.)";
 
-    private static final Pattern OCTAL = Pattern.compile("\\\\([0-3][0-7]{2})");
+    private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2})");
 
     /** Supplies the raw paths of files and directories, relative to the programs' working directory. */
     @FunctionalInterface
-    interface Paths {
+    interface PathSource {
         void forEach(PathSink path) throws IOException;
     }
 
@@ -49,24 +50,24 @@ public final class AttributeCheck {
     }
 
     private final Path directory;
-    private final Paths paths;
-    private final Examples capabilities = new Examples();
-    private final Examples acls = new Examples();
-    private final Examples others = new Examples();
+    private final PathSource paths;
+    private final ScanFindings capabilities = new ScanFindings();
+    private final ScanFindings acls = new ScanFindings();
+    private final ScanFindings others = new ScanFindings();
 
-    private String current = "";
+    private String currentFile = "";
     private boolean currentHasAcl;
 
-    private AttributeCheck(Path directory, Paths paths) {
+    private AttributeCheck(Path directory, PathSource paths) {
         this.directory = directory;
         this.paths = paths;
     }
 
     /** Warnings about the attributes of a single file; empty if it has none, or they cannot be read. */
-    public static List<String> ofFile(Path file) {
+    public static List<String> warningsForFile(Path file) {
         try {
             Path real = file.toRealPath();
-            return of(real.resolveSibling("."), path -> path.accept(RawNames.of(real)));
+            return warningsFor(real.resolveSibling("."), path -> path.accept(RawNames.of(real)));
         } catch (IOException e) {
             LOG.debug("cannot read the attributes of {}", file, e);
             return List.of();
@@ -74,14 +75,14 @@ public final class AttributeCheck {
     }
 
     /** Warnings about the attributes of these paths, none of which may be a symbolic link. */
-    static List<String> of(Path directory, Paths paths) {
+    static List<String> warningsFor(Path directory, PathSource paths) {
         if (!Permissions.arePosix(directory)) {
             return List.of();
         }
         AttributeCheck check = new AttributeCheck(directory, paths);
-        if (!check.run(check::attributeLine, "getfattr", "--match", NAMES)) {
+        if (!check.run(check::parseGetfattrLine, "getfattr", "--match", REPORTED_ATTRIBUTES)) {
             check.run(line -> check.capabilities.add(name(line.replaceFirst("( =)? \\S+$", ""))), "getcap");
-            check.run(check::aclLine, "getfacl", "--skip-base", "--numeric");
+            check.run(check::parseGetfaclLine, "getfacl", "--skip-base", "--numeric");
         }
         return Stream.of(
                         check.capabilities.warning("file capabilities are not sent", "run setcap in a hook"),
@@ -93,30 +94,31 @@ public final class AttributeCheck {
                 .toList();
     }
 
-    private void attributeLine(String line) {
+    private void parseGetfattrLine(String line) {
         if (line.startsWith(FILE_HEADING)) {
-            current = fileInHeading(line);
+            currentFile = fileInHeading(line);
             currentHasAcl = false;
         } else if (line.equals(CAPABILITY)) {
-            capabilities.add(current);
+            capabilities.add(currentFile);
         } else if (line.startsWith(ACL)) {
             if (!currentHasAcl) {
-                acls.add(current);
+                acls.add(currentFile);
             }
             currentHasAcl = true;
         } else if (!line.isEmpty()) {
-            others.add(current + " (" + RawNames.text(line) + ")");
+            others.add(currentFile + " (" + RawNames.text(line) + ")");
         }
     }
 
-    private void aclLine(String line) {
+    private void parseGetfaclLine(String line) {
         if (line.startsWith(FILE_HEADING)) {
             acls.add(fileInHeading(line));
         }
     }
 
     private static String fileInHeading(String line) {
-        return name(OCTAL.matcher(line.substring(FILE_HEADING.length()))
+        return name(OCTAL_ESCAPE
+                .matcher(line.substring(FILE_HEADING.length()))
                 .replaceAll(escape -> "\\" + (char) Integer.parseInt(escape.group(1), 8)));
     }
 
@@ -126,8 +128,8 @@ public final class AttributeCheck {
 
     /** Runs a program on all paths, through xargs because names need not be text. Returns false if it cannot be run. */
     private boolean run(Consumer<String> output, String name, String... options) {
-        Optional<Path> program = find(name);
-        Optional<Path> xargs = find("xargs");
+        Optional<Path> program = findProgram(name);
+        Optional<Path> xargs = findProgram("xargs");
         if (program.isEmpty() || xargs.isEmpty()) {
             return false;
         }
@@ -140,7 +142,7 @@ public final class AttributeCheck {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             CompletableFuture<Void> fed = CompletableFuture.runAsync(
-                    () -> feed(process),
+                    () -> writePathsTo(process),
                     task -> LibraryThreads.daemon("banyan-attributes", task).start());
             try (BufferedReader lines = process.inputReader(StandardCharsets.ISO_8859_1)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -157,7 +159,7 @@ public final class AttributeCheck {
         }
     }
 
-    private void feed(Process process) {
+    private void writePathsTo(Process process) {
         try (OutputStream stdin = new BufferedOutputStream(process.getOutputStream())) {
             paths.forEach(path -> stdin.write(("./" + path + '\0').getBytes(StandardCharsets.ISO_8859_1)));
         } catch (IOException e) {
@@ -166,7 +168,7 @@ public final class AttributeCheck {
     }
 
     /** Searches the PATH and the sbin directories, because getcap is not on the PATH of ordinary users. */
-    private static Optional<Path> find(String program) {
+    private static Optional<Path> findProgram(String program) {
         return Stream.concat(
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),
                         Stream.of("/usr/sbin", "/sbin"))

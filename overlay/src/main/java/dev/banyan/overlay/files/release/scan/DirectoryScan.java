@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the manifest of a directory. Names are sorted, so the same directory has the same manifest. */
 public final class DirectoryScan {
-    private static final int SPECIAL_BITS = 06000;
+    private static final int SETUID_SETGID_BITS = 06000;
 
     private static final int OPEN_TO_ALL = 0755;
     /** The maximum number of excluded paths that are remembered in order to find links to them. */
@@ -37,22 +37,22 @@ public final class DirectoryScan {
     private final SentModes modes;
     private final ManifestWriter manifest;
     /** Files with several hard links, until all their links have been found. */
-    private final Map<FileStatus.Identity, Linked> linked = new HashMap<>();
+    private final Map<FileStatus.Identity, HardLinkedFile> hardLinkedFiles = new HashMap<>();
     /** Directories that have excluded entries. */
-    private final Set<String> partial = new HashSet<>();
+    private final Set<String> partlyExcluded = new HashSet<>();
 
     private final Set<String> excluded = new HashSet<>();
-    private final Examples devices = new Examples();
+    private final ScanFindings devices = new ScanFindings();
     private long specialCount;
     private long contentBytes;
 
-    private static final class Linked {
+    private static final class HardLinkedFile {
         private final String path;
-        private int missing;
+        private int unseenLinks;
 
-        Linked(String path, int missing) {
+        HardLinkedFile(String path, int unseenLinks) {
             this.path = path;
-            this.missing = missing;
+            this.unseenLinks = unseenLinks;
         }
     }
 
@@ -61,19 +61,19 @@ public final class DirectoryScan {
         Selection ALL = new Selection() {};
 
         /** Returns the rules for a directory's entries; called before those are visited. */
-        default Selection in(Path directory, String path) throws IOException {
+        default Selection forDirectory(Path directory, String path) throws IOException {
             return this;
         }
 
         /** Whether a file, or a directory with its contents, is sent. */
-        default boolean takes(String path, boolean isDirectory) {
+        default boolean includes(String path, boolean isDirectory) {
             return true;
         }
 
-        default void skip(String path) {}
+        default void onExcluded(String path) {}
 
         /** Examines a readable regular file that is sent. */
-        default void check(Path file, String path, int mode) throws IOException {}
+        default void checkIncludedFile(Path file, String path, int mode) throws IOException {}
     }
 
     /**
@@ -85,7 +85,8 @@ public final class DirectoryScan {
      * @param devices sockets, pipes and devices, which are not in the manifest
      * @param specialCount files whose setuid or setgid bit is not in the manifest
      */
-    public record Found(String version, long contentBytes, Set<String> excluded, Examples devices, long specialCount) {}
+    public record Result(
+            String version, long contentBytes, Set<String> excluded, ScanFindings devices, long specialCount) {}
 
     private DirectoryScan(Path root, boolean withOwners, SentModes modes, ManifestWriter manifest) {
         this.modes = modes;
@@ -100,21 +101,21 @@ public final class DirectoryScan {
      * @param manifest an empty file
      * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if something changed while it was read
      */
-    public static Found of(Path root, Selection selection, boolean withOwners, FileChannel manifest)
+    public static Result of(Path root, Selection selection, boolean withOwners, FileChannel manifest)
             throws StoreException {
         return of(root, selection, withOwners, new SentModes(List.of()), manifest);
     }
 
-    static Found of(Path root, Selection selection, boolean withOwners, SentModes modes, FileChannel manifest)
+    static Result of(Path root, Selection selection, boolean withOwners, SentModes modes, FileChannel manifest)
             throws StoreException {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(root, withOwners, modes, writer);
         try {
             scan.add(root, "", FileStatus.of(root));
-            scan.enter(root, "", selection);
+            scan.addChildren(root, "", selection);
             String version = writer.finish();
             scan.requireUnchanged(manifest);
-            return new Found(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+            return new Result(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
         } catch (AccessDeniedException e) {
             throw scan.unreadable(e.getFile(), e);
         } catch (NoSuchFileException e) {
@@ -125,17 +126,17 @@ public final class DirectoryScan {
     }
 
     /** Writes the manifest of a directory that contains only this regular file. */
-    static Found ofFile(Path file, boolean withOwners, SentModes modes, FileChannel manifest) throws IOException {
+    static Result ofFile(Path file, boolean withOwners, SentModes modes, FileChannel manifest) throws IOException {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(file, withOwners, modes, writer);
         FileStatus status = FileStatus.of(file);
         writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, status.modified(), 0, "", "", ""));
         scan.addFile(file, RawNames.of(file), status);
-        return new Found(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+        return new Result(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
     }
 
-    private void enter(Path directory, String path, Selection outer) throws IOException {
-        Selection rules = outer.in(directory, path);
+    private void addChildren(Path directory, String path, Selection outer) throws IOException {
+        Selection rules = outer.forDirectory(directory, path);
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
@@ -148,18 +149,18 @@ public final class DirectoryScan {
         for (String name : names) {
             Path file = directory.resolve(RawNames.toPath(name));
             String below = path.isEmpty() ? name : path + "/" + name;
-            if (!rules.takes(below, false) && !rules.takes(below, true)) {
+            if (!rules.includes(below, false) && !rules.includes(below, true)) {
                 exclude(rules, path, below); // No stat, because it may vanish meanwhile.
                 continue;
             }
             FileStatus status = FileStatus.of(file);
             boolean isDirectory = status.type() == FileStatus.Type.DIRECTORY;
-            if (rules.takes(below, isDirectory)) {
+            if (rules.includes(below, isDirectory)) {
                 add(file, below, status);
                 if (isDirectory) {
-                    enter(file, below, rules);
+                    addChildren(file, below, rules);
                 } else if (status.type() == FileStatus.Type.FILE) {
-                    rules.check(file, below, status.mode());
+                    rules.checkIncludedFile(file, below, status.mode());
                 }
             } else {
                 exclude(rules, path, below);
@@ -168,8 +169,8 @@ public final class DirectoryScan {
     }
 
     private void exclude(Selection rules, String directory, String path) {
-        rules.skip(path);
-        partial.add(directory);
+        rules.onExcluded(path);
+        partlyExcluded.add(directory);
         if (excluded.size() < EXCLUDED_MAX) {
             excluded.add(path);
         }
@@ -194,7 +195,7 @@ public final class DirectoryScan {
     }
 
     private void addFile(Path file, String path, FileStatus status) throws IOException {
-        String first = firstName(status, path);
+        String first = earlierPathOf(status, path);
         if (first != null) {
             manifest.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, status, first));
             return;
@@ -207,19 +208,19 @@ public final class DirectoryScan {
     }
 
     /** Records a path of a file, and returns the path under which the same file was found first; null if this is the first. */
-    private @Nullable String firstName(FileStatus status, String path) {
+    private @Nullable String earlierPathOf(FileStatus status, String path) {
         FileStatus.Identity identity = status.identity();
         if (identity == null) {
             return null;
         }
-        Linked known = linked.get(identity);
+        HardLinkedFile known = hardLinkedFiles.get(identity);
         if (known == null) {
-            linked.put(identity, new Linked(path, identity.names() - 1));
+            hardLinkedFiles.put(identity, new HardLinkedFile(path, identity.names() - 1));
             return null;
         }
-        known.missing--;
-        if (known.missing == 0) {
-            linked.remove(identity);
+        known.unseenLinks--;
+        if (known.unseenLinks == 0) {
+            hardLinkedFiles.remove(identity);
         }
         return known.path;
     }
@@ -232,13 +233,13 @@ public final class DirectoryScan {
             case HARD_LINK -> modes.ofHardLink(file, path, target, status.mode());
             case SYMBOLIC_LINK -> FileModes.NONE;
         };
-        boolean dropsBits = !withOwners && mode >= 0 && (mode & SPECIAL_BITS) != 0;
+        boolean dropsBits = !withOwners && mode >= 0 && (mode & SETUID_SETGID_BITS) != 0;
         specialCount += dropsBits ? 1 : 0;
         FileStatus.Owner owner = withOwners ? FileStatus.Owner.of(file) : FileStatus.Owner.NONE;
         return new ManifestEntry(
                 kind,
                 path,
-                dropsBits ? mode & ~SPECIAL_BITS : mode,
+                dropsBits ? mode & ~SETUID_SETGID_BITS : mode,
                 status.modified(),
                 kind == ManifestEntry.Kind.FILE ? status.sizeBytes() : 0,
                 target,
@@ -255,10 +256,10 @@ public final class DirectoryScan {
         while (reader.hasNext()) {
             ManifestEntry entry = reader.next();
             FileStatus now = FileStatus.of(root.resolve(RawNames.toPath(entry.path())));
-            boolean same = (now.modified().equals(entry.modified()) || partial.contains(entry.path()))
+            boolean same = (now.modified().equals(entry.modified()) || partlyExcluded.contains(entry.path()))
                     && (entry.kind() != ManifestEntry.Kind.FILE || now.sizeBytes() == entry.sizeBytes());
             if (!same) {
-                throw changed(entry.text() + " was modified at " + now.modified());
+                throw changed(entry.displayPath() + " was modified at " + now.modified());
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class EmptyContent {
     /** The files of a build directory before the build has run. */
     private static final Set<String> PLACEHOLDERS =
-            Set.of(IgnoreRules.FILE, ".gitignore", ".gitkeep", ".keep", ".DS_Store");
+            Set.of(IgnoreRules.IGNORE_FILE_NAME, ".gitignore", ".gitkeep", ".keep", ".DS_Store");
 
     /** In hexadecimal, the output of gzip, zstd, bzip2 and xz for empty input. */
     private static final Pattern COMPRESSED_NOTHING = Pattern.compile(
@@ -25,7 +25,7 @@ public final class EmptyContent {
     private EmptyContent() {}
 
     /** Whether a file has no bytes, or decompresses to no bytes. */
-    public static boolean isFile(SourceContent content) throws IOException {
+    public static boolean isEmptyFile(SourceContent content) throws IOException {
         return content.sizeBytes() == 0
                 || (content.sizeBytes() <= COMPRESSED_BYTES_MAX
                         && COMPRESSED_NOTHING
@@ -34,7 +34,7 @@ public final class EmptyContent {
     }
 
     /** Whether the stream of a directory has only directories, empty files and placeholders such as {@code .gitkeep}. */
-    public static boolean isDirectory(SourceContent stream, DirectoryHeader header) throws IOException {
+    public static boolean isEmptyDirectory(SourceContent stream, DirectoryHeader header) throws IOException {
         for (ManifestReader entries = new ManifestReader(stream::read, 0, header.manifestBytes(), 0);
                 entries.hasNext(); ) {
             ManifestEntry entry = entries.next();

@@ -17,7 +17,7 @@ record IgnorePattern(
         Pattern regex, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
-        String rest = stripTrailingSpaces(composed(line));
+        String rest = stripTrailingSpaces(toNfc(line));
         if (rest.isEmpty()) {
             return Optional.empty();
         }
@@ -32,7 +32,7 @@ record IgnorePattern(
         }
         boolean isAnyName = rest.matches("(.*/)?\\*+");
         String suffix = rest.replaceFirst("(?s).*[*?\\]\\\\/]", "");
-        return new Translation(rest)
+        return new GlobTranslator(rest)
                 .regex()
                 .map(regex -> new IgnorePattern(
                         Pattern.compile(regex, Pattern.DOTALL),
@@ -44,7 +44,7 @@ record IgnorePattern(
     }
 
     /** Returns a raw name in Unicode NFC. macOS may store an accent as a separate character, which looks the same. */
-    static String composed(String raw) {
+    static String toNfc(String raw) {
         String text = RawNames.decoded(raw);
         return Normalizer.isNormalized(text, Normalizer.Form.NFC)
                 ? raw
@@ -76,12 +76,12 @@ record IgnorePattern(
     }
 
     /** Translates a glob into a regular expression. */
-    private static final class Translation {
+    private static final class GlobTranslator {
         private final String glob;
         private final StringBuilder regex = new StringBuilder();
         private int at;
 
-        Translation(String glob) {
+        GlobTranslator(String glob) {
             this.glob = glob;
         }
 
@@ -89,7 +89,7 @@ record IgnorePattern(
             while (at < glob.length()) {
                 char c = glob.charAt(at);
                 if (c == '*') {
-                    stars();
+                    translateStars();
                 } else if (c == '?') {
                     regex.append("[^/]");
                     at++;
@@ -102,13 +102,13 @@ record IgnorePattern(
                     if (at == glob.length()) {
                         return Optional.empty();
                     }
-                    literal(glob.charAt(at++));
+                    appendLiteral(glob.charAt(at++));
                 }
             }
             return Optional.of(regex.toString());
         }
 
-        private void stars() {
+        private void translateStars() {
             int from = at;
             while (at < glob.length() && glob.charAt(at) == '*') {
                 at++;
@@ -139,13 +139,13 @@ record IgnorePattern(
                 isFirst = false;
                 int end = glob.startsWith("[:", at) ? glob.indexOf(":]", at) : -1;
                 if (end >= 0) {
-                    Optional<String> named = named(glob.substring(at + 2, end));
+                    Optional<String> named = characterClass(glob.substring(at + 2, end));
                     if (named.isEmpty()) {
                         return false;
                     }
                     set.append(named.get());
                     at = end + 2;
-                } else if (!member(set)) {
+                } else if (!translateBracketItem(set)) {
                     return false;
                 }
             }
@@ -158,7 +158,7 @@ record IgnorePattern(
         }
 
         /** Translates one character or range of a bracket expression. */
-        private boolean member(StringBuilder set) {
+        private boolean translateBracketItem(StringBuilder set) {
             int first = next();
             if (first < 0) {
                 return false;
@@ -180,7 +180,7 @@ record IgnorePattern(
             return at < glob.length() ? glob.charAt(at++) : -1;
         }
 
-        private static Optional<String> named(String name) {
+        private static Optional<String> characterClass(String name) {
             return switch (name) {
                 case "alnum",
                         "alpha",
@@ -199,7 +199,7 @@ record IgnorePattern(
             };
         }
 
-        private void literal(char c) {
+        private void appendLiteral(char c) {
             regex.append(String.format("\\x%02x", (int) c));
         }
     }

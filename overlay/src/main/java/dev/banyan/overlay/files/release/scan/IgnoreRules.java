@@ -15,38 +15,38 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that exclude files from a send: {@code --exclude} and {@code --include}, and files named {@value #FILE}, which work like
+ * The rules that exclude files from a send: {@code --exclude} and {@code --include}, and files named {@value #IGNORE_FILE_NAME}, which work like
  * {@code .gitignore}. The options take precedence, then the nearest file, and within each the last matching pattern. Without a matching
  * pattern, version control metadata is left out, and {@linkplain SecretCheck secrets} fail the scan.
  */
 final class IgnoreRules implements DirectoryScan.Selection {
-    static final String FILE = ".banyanignore";
+    static final String IGNORE_FILE_NAME = ".banyanignore";
 
     private static final Set<String> VERSION_CONTROL = Set.of(".git", ".hg", ".svn");
 
     /** Shared by all rules of one scan. */
     private record Checks(
-            Path root, PatternCheck patterns, SecretCheck secrets, Examples misnamed, Examples metadata) {}
+            Path root, PatternCheck patterns, SecretCheck secrets, ScanFindings misnamed, ScanFindings metadata) {}
 
     /** Last line first. */
     private final List<IgnorePattern> patterns;
 
     private final String directory;
     private final @Nullable IgnoreRules outer;
-    private final IgnoreRules options;
+    private final IgnoreRules optionRules;
     private final Checks checks;
 
     private IgnoreRules(
             List<IgnorePattern> patterns,
             String directory,
             @Nullable IgnoreRules outer,
-            @Nullable IgnoreRules options,
+            @Nullable IgnoreRules optionRules,
             Checks checks) {
         this.patterns = new ArrayList<>(patterns);
         Collections.reverse(this.patterns);
         this.directory = directory;
         this.outer = outer;
-        this.options = options == null ? this : options;
+        this.optionRules = optionRules == null ? this : optionRules;
         this.checks = checks;
     }
 
@@ -60,9 +60,10 @@ final class IgnoreRules implements DirectoryScan.Selection {
         List<IgnorePattern> patterns = new ArrayList<>();
         exclude.forEach(glob -> IgnorePattern.of(RawNames.ofText(glob)).ifPresent(patterns::add));
         include.forEach(glob -> IgnorePattern.of("!" + RawNames.ofText(glob)).ifPresent(patterns::add));
-        Checks checks = new Checks(root, new PatternCheck(), new SecretCheck(root), new Examples(), new Examples());
-        exclude.forEach(glob -> checks.patterns().option("--exclude", glob, false));
-        include.forEach(glob -> checks.patterns().option("--include", glob, true));
+        Checks checks =
+                new Checks(root, new PatternCheck(), new SecretCheck(root), new ScanFindings(), new ScanFindings());
+        exclude.forEach(glob -> checks.patterns().checkOption("--exclude", glob, false));
+        include.forEach(glob -> checks.patterns().checkOption("--include", glob, true));
         return new IgnoreRules(patterns, "", null, null, checks);
     }
 
@@ -75,10 +76,10 @@ final class IgnoreRules implements DirectoryScan.Selection {
      */
     List<String> finish(Path given, Set<String> excluded) throws StoreException {
         checks.misnamed()
-                .refuse(
+                .failIfAny(
                         given,
                         "these are not read as ignore files",
-                        "rename them to " + FILE + ", or name them with --exclude");
+                        "rename them to " + IGNORE_FILE_NAME + ", or name them with --exclude");
         checks.patterns().finish(given.toAbsolutePath().normalize(), excluded);
         checks.secrets().finish();
         return checks.metadata().warning("version control metadata is not sent", "--include sends it").stream()
@@ -86,14 +87,14 @@ final class IgnoreRules implements DirectoryScan.Selection {
     }
 
     @Override
-    public DirectoryScan.Selection in(Path entered, String path) throws IOException {
-        if (NodeState.isIn(entered)) {
+    public DirectoryScan.Selection forDirectory(Path entered, String path) throws IOException {
+        if (StateDirectoryCheck.isStateDirectory(entered)) {
             String shown = RawNames.text(path);
             throw path.isEmpty()
-                    ? NodeState.refusal(entered, "it is", "")
-                    : NodeState.refusal(checks.root(), shown + " is", ", or add --exclude '/" + shown + "'");
+                    ? StateDirectoryCheck.refusal(entered, "it is", "")
+                    : StateDirectoryCheck.refusal(checks.root(), shown + " is", ", or add --exclude '/" + shown + "'");
         }
-        Path file = entered.resolve(FILE);
+        Path file = entered.resolve(IGNORE_FILE_NAME);
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return this;
         }
@@ -104,20 +105,21 @@ final class IgnoreRules implements DirectoryScan.Selection {
             if (line.startsWith("#")) {
                 continue; // A comment. Handled here, because "#" has no special meaning in options.
             }
-            String location = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
+            String location =
+                    RawNames.text(path.isEmpty() ? IGNORE_FILE_NAME : path + "/" + IGNORE_FILE_NAME) + ":" + number;
             checks.patterns().line(location, path, line);
             IgnorePattern.of(line).ifPresent(found::add);
         }
-        return new IgnoreRules(found, path, this, options, checks);
+        return new IgnoreRules(found, path, this, optionRules, checks);
     }
 
     @Override
-    public boolean takes(String path, boolean isDirectory) {
+    public boolean includes(String path, boolean isDirectory) {
         return explicitDecision(path, isDirectory).orElseGet(() -> !VERSION_CONTROL.contains(nameOf(path)));
     }
 
     @Override
-    public void skip(String path) {
+    public void onExcluded(String path) {
         if (VERSION_CONTROL.contains(nameOf(path))
                 && explicitDecision(path, true).isEmpty()) {
             checks.metadata().add(RawNames.text(path));
@@ -125,7 +127,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
     }
 
     @Override
-    public void check(Path file, String path, int mode) throws IOException {
+    public void checkIncludedFile(Path file, String path, int mode) throws IOException {
         if (explicitDecision(path, false).isEmpty()) {
             checks.secrets().check(file, path, mode);
             if (isMisnamed(nameOf(path))) {
@@ -138,18 +140,18 @@ final class IgnoreRules implements DirectoryScan.Selection {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Whether a name is a misspelling of {@value #FILE}. For example, Notepad appends ".txt", which Explorer hides. */
+    /** Whether a name is a misspelling of {@value #IGNORE_FILE_NAME}. For example, Notepad appends ".txt", which Explorer hides. */
     private static boolean isMisnamed(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
-            case FILE -> !name.equals(FILE);
-            case FILE + ".txt", FILE + " ", "banyanignore" -> true;
+            case IGNORE_FILE_NAME -> !name.equals(IGNORE_FILE_NAME);
+            case IGNORE_FILE_NAME + ".txt", IGNORE_FILE_NAME + " ", "banyanignore" -> true;
             default -> false;
         };
     }
 
     /** True if a line includes the path, false if one excludes it. Empty if no line matches, or the match is an ignore file's {@code !*}. */
     private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
-        Optional<IgnorePattern> line = options.match(path, isDirectory);
+        Optional<IgnorePattern> line = optionRules.match(path, isDirectory);
         for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {
             line = rules.match(path, isDirectory);
             if (line.filter(found -> found.isException() && found.isAnyName()).isPresent()) {
@@ -161,7 +163,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     private Optional<IgnorePattern> match(String path, boolean isDirectory) {
         String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
-        String composed = patterns.isEmpty() ? below : IgnorePattern.composed(below);
+        String composed = patterns.isEmpty() ? below : IgnorePattern.toNfc(below);
         boolean hasTwoForms = !composed.equals(below);
         for (IgnorePattern pattern : patterns) {
             if (pattern.matches(below, isDirectory) || (hasTwoForms && pattern.matches(composed, isDirectory))) {

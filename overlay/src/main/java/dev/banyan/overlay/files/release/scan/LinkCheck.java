@@ -18,12 +18,12 @@ final class LinkCheck {
     private static final int HOPS_MAX = 40;
 
     private final Path root;
-    private final List<Path> local;
+    private final List<Path> senderOnlyDirectories;
 
     private final Set<String> excluded;
-    private final Examples leaving = new Examples();
-    private final Examples intoSource = new Examples();
-    private final Examples toExcluded = new Examples();
+    private final ScanFindings leavingRoot = new ScanFindings();
+    private final ScanFindings absoluteIntoSource = new ScanFindings();
+    private final ScanFindings toExcluded = new ScanFindings();
 
     /**
      * @param root real path of the directory that is sent
@@ -32,12 +32,12 @@ final class LinkCheck {
      */
     LinkCheck(Path root, Path given, Set<String> excluded) {
         this.root = root;
-        this.local = List.of(checkout(root), checkout(given));
+        this.senderOnlyDirectories = List.of(workingTreeOf(root), workingTreeOf(given));
         this.excluded = excluded;
     }
 
     /** The git working tree that contains a directory, or else the directory. Build tools link to files anywhere in it. */
-    static Path checkout(Path directory) {
+    static Path workingTreeOf(Path directory) {
         for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
             if (Files.exists(above.resolve(".git"))) {
                 return above;
@@ -47,14 +47,14 @@ final class LinkCheck {
     }
 
     void check(ManifestEntry link) throws IOException {
-        String shown = link.text() + " -> " + RawNames.text(link.target());
+        String shown = link.displayPath() + " -> " + RawNames.text(link.target());
         if (!link.target().startsWith("/")) {
-            follow(link).ifPresent(kind -> kind.add(shown));
+            classifyRelativeLink(link).ifPresent(kind -> kind.add(shown));
             return;
         }
         Path target = RawNames.toPath(link.target()).normalize();
-        if (local.stream().anyMatch(target::startsWith)) {
-            intoSource.add(shown);
+        if (senderOnlyDirectories.stream().anyMatch(target::startsWith)) {
+            absoluteIntoSource.add(shown);
         }
     }
 
@@ -62,7 +62,7 @@ final class LinkCheck {
      * Returns the findings to which a relative link belongs; empty if it is harmless. Resolves the target name by name, as the kernel
      * does, because ".." after another link leads to the parent of that link's target.
      */
-    private Optional<Examples> follow(ManifestEntry link) throws IOException {
+    private Optional<ScanFindings> classifyRelativeLink(ManifestEntry link) throws IOException {
         String at = link.parent();
         Deque<String> rest = new ArrayDeque<>(List.of(link.target().split("/")));
         int hops = 0;
@@ -70,7 +70,7 @@ final class LinkCheck {
             String name = rest.removeFirst();
             if (name.equals("..")) {
                 if (at.isEmpty()) {
-                    return Optional.of(leaving);
+                    return Optional.of(leavingRoot);
                 }
                 at = ManifestEntry.parentOf(at);
             } else if (!name.isEmpty() && !name.equals(".")) {
@@ -99,10 +99,10 @@ final class LinkCheck {
 
     List<String> warnings() {
         return Stream.of(
-                        leaving.warning(
+                        leavingRoot.warning(
                                 "relative links that leave the directory will not resolve on the recipients",
                                 "use absolute targets for paths outside a release"),
-                        intoSource.warning(
+                        absoluteIntoSource.warning(
                                 "absolute links into the directory or its checkout will point to the sender's path, not to the release",
                                 "copy the targets or link to them relatively"),
                         toExcluded.warning("links to excluded files will not resolve on the recipients", ""))

@@ -39,30 +39,30 @@ final class PatternCheck {
     /** A pattern that contains a directory. {@code path} is raw, and relative to the directory that is sent. */
     private record Anchored(String location, String path, boolean isException, boolean isOption) {}
 
-    private final Examples doubtful = new Examples();
+    private final ScanFindings suspicious = new ScanFindings();
     private final List<Anchored> anchored = new ArrayList<>();
 
     /** Checks the value of {@code --exclude} or {@code --include}. */
-    void option(String name, String glob, boolean isException) {
+    void checkOption(String name, String glob, boolean isException) {
         String location = name + " '" + glob + "'";
-        if (!hasMistake(location, glob) && glob.replace("\\,", "").contains(",")) {
-            doubt(location, "a comma is part of the pattern; repeat the option");
+        if (!reportIfMistaken(location, glob) && glob.replace("\\,", "").contains(",")) {
+            report(location, "a comma is part of the pattern; repeat the option");
         }
-        remember(location, "", RawNames.ofText(glob), isException, true);
+        rememberIfAnchored(location, "", RawNames.ofText(glob), isException, true);
     }
 
     /** Checks a raw line of the ignore file in {@code directory}. */
     void line(String location, String directory, String line) {
-        if (!line.isBlank() && !hasMistake(location, RawNames.decoded(line)) && line.startsWith("!")) {
-            remember(location, directory, line.substring(1), true, false);
+        if (!line.isBlank() && !reportIfMistaken(location, RawNames.decoded(line)) && line.startsWith("!")) {
+            rememberIfAnchored(location, directory, line.substring(1), true, false);
         }
     }
 
-    private void doubt(String location, String reason) {
-        doubtful.add(location + " (" + reason + ")");
+    private void report(String location, String reason) {
+        suspicious.add(location + " (" + reason + ")");
     }
 
-    private boolean hasMistake(String location, String pattern) {
+    private boolean reportIfMistaken(String location, String pattern) {
         Optional<String> advice = MISTAKES.stream()
                 .filter(mistake -> mistake.form().matcher(pattern).find())
                 .map(Mistake::advice)
@@ -70,11 +70,12 @@ final class PatternCheck {
                 .or(() -> IgnorePattern.of(RawNames.ofText(pattern)).isEmpty()
                         ? Optional.of("empty or malformed, so it matches nothing")
                         : Optional.empty());
-        advice.ifPresent(reason -> doubt(location, reason));
+        advice.ifPresent(reason -> report(location, reason));
         return advice.isPresent();
     }
 
-    private void remember(String location, String directory, String glob, boolean isException, boolean isOption) {
+    private void rememberIfAnchored(
+            String location, String directory, String glob, boolean isException, boolean isOption) {
         String path = glob.replaceAll("^/|/$", "");
         if (path.contains("/") && anchored.size() < ANCHORED_MAX) {
             anchored.add(
@@ -90,20 +91,20 @@ final class PatternCheck {
      */
     void finish(Path directory, Set<String> excluded) throws StoreException {
         for (Anchored pattern : anchored) {
-            if (pattern.isOption() && startsOutside(pattern.path(), directory)) {
-                doubt(pattern.location(), "patterns are relative to the directory that is sent");
-            } else if (pattern.isException() && isBelow(pattern.path(), excluded)) {
-                doubt(pattern.location(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
+            if (pattern.isOption() && repeatsSentDirectory(pattern.path(), directory)) {
+                report(pattern.location(), "patterns are relative to the directory that is sent");
+            } else if (pattern.isException() && hasExcludedAncestor(pattern.path(), excluded)) {
+                report(pattern.location(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
             }
         }
-        doubtful.refuse(
+        suspicious.failIfAny(
                 directory,
                 "these patterns may not match as intended",
                 "correct them, or put a backslash before a character that is meant literally");
     }
 
     /** Detects {@code send build/app --exclude build/app/.env}, the form that tar expects. */
-    private static boolean startsOutside(String path, Path directory) {
+    private static boolean repeatsSentDirectory(String path, Path directory) {
         String tail = "";
         for (int index = directory.getNameCount() - 1; index >= 0; index--) {
             Path name = directory.getName(index);
@@ -115,7 +116,7 @@ final class PatternCheck {
         return false;
     }
 
-    private static boolean isBelow(String path, Set<String> excluded) {
+    private static boolean hasExcludedAncestor(String path, Set<String> excluded) {
         for (String parent = ManifestEntry.parentOf(path); !parent.isEmpty(); parent = ManifestEntry.parentOf(parent)) {
             if (excluded.contains(parent)) {
                 return true;

@@ -32,7 +32,7 @@ public final class SecretCheck {
 
     private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
     private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
-    private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
+    private static final Pattern PRIVATE_KEY_HEADER = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
     private static final Pattern BANYAN_SECRET_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
     private static final Pattern BANYAN_SECRET =
             Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
@@ -40,10 +40,10 @@ public final class SecretCheck {
     private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
 
     /** The bytes read from a file with a typical name: enough for a key that follows its certificate chain. */
-    private static final int HEAD_BYTES = 32 * 1024;
+    private static final int TYPICAL_NAME_READ_BYTES = 32 * 1024;
 
     /** The bytes read from any other private file. Small, because every file of a large directory may be private. */
-    private static final int START_BYTES = 512;
+    private static final int OTHER_NAME_READ_BYTES = 512;
 
     private static final int OTHERS_READ = 04;
     private static final int OTHERS_SEARCH = 01;
@@ -53,20 +53,22 @@ public final class SecretCheck {
     /** The patterns of each of Git's ignore files, last line first. */
     private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
 
-    private final Examples found = new Examples();
+    private final ScanFindings found = new ScanFindings();
     private @Nullable Set<String> tracked;
 
     /** @param root real path of the directory that is sent */
     SecretCheck(Path root) {
         this.root = root;
-        this.checkout = LinkCheck.checkout(root);
+        this.checkout = LinkCheck.workingTreeOf(root);
     }
 
     /** Whether the content is a short file with a private key in PEM, or with one of Banyan's tokens or backups. Blocking. */
     public static boolean isSecret(SourceContent content) throws StoreException {
-        String text =
-                content.sizeBytes() > HEAD_BYTES ? "" : new String(content.readAll(), StandardCharsets.ISO_8859_1);
-        return KEY.matcher(text).find() || BANYAN_SECRET.matcher(text).find();
+        String text = content.sizeBytes() > TYPICAL_NAME_READ_BYTES
+                ? ""
+                : new String(content.readAll(), StandardCharsets.ISO_8859_1);
+        return PRIVATE_KEY_HEADER.matcher(text).find()
+                || BANYAN_SECRET.matcher(text).find();
     }
 
     /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
@@ -83,19 +85,23 @@ public final class SecretCheck {
         }
         String head;
         try (InputStream in = Files.newInputStream(file)) {
-            head = new String(in.readNBytes(isTypical ? HEAD_BYTES : START_BYTES), StandardCharsets.ISO_8859_1);
+            head = new String(
+                    in.readNBytes(isTypical ? TYPICAL_NAME_READ_BYTES : OTHER_NAME_READ_BYTES),
+                    StandardCharsets.ISO_8859_1);
         }
-        boolean isKey = isKeyName ? KEY.matcher(head).find() : KEY.matcher(head).lookingAt();
+        boolean isKey = isKeyName
+                ? PRIVATE_KEY_HEADER.matcher(head).find()
+                : PRIVATE_KEY_HEADER.matcher(head).lookingAt();
         if (BANYAN_SECRET.matcher(head).find()) {
             found.add(RawNames.text(path) + " (a Banyan token or backup)");
         } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
-            if (isIgnored(file)) {
+            if (isIgnoredByGit(file)) {
                 found.add(RawNames.text(path) + " (ignored by Git)");
             } else if (isKey && isPrivate) {
                 found.add(RawNames.text(path) + " (a private key)");
             } else if (!isPrivate
                     && (isKey || !KEY_STORE.matcher(name).matches())
-                    && isHiddenFromAbove(file)
+                    && isProtectedOnlyAboveRoot(file)
                     && !isTracked(file)) {
                 found.add(RawNames.text(path) + " (private here, but all users of the members could read it)");
             }
@@ -104,14 +110,14 @@ public final class SecretCheck {
 
     /** Ends the scan, and fails if it has found a secret. */
     void finish() throws StoreException {
-        found.refuse(
+        found.failIfAny(
                 root,
                 "it contains secrets",
-                "omit each with --exclude or in " + IgnoreRules.FILE + ", or send it with --include");
+                "omit each with --exclude or in " + IgnoreRules.IGNORE_FILE_NAME + ", or send it with --include");
     }
 
     /** Whether only a directory above the root hides the file from other users. The modes of those directories are not sent. */
-    private boolean isHiddenFromAbove(Path file) throws IOException {
+    private boolean isProtectedOnlyAboveRoot(Path file) throws IOException {
         for (Path above = file.getParent(); above != null; above = above.getParent()) {
             if ((FileModes.of(above) & OTHERS_SEARCH) == 0) {
                 return !above.startsWith(root);
@@ -131,7 +137,7 @@ public final class SecretCheck {
     }
 
     /** Whether Git ignores the file or a parent below the root. The root itself does not count, because Git ignores most build directories. */
-    private boolean isIgnored(Path file) throws IOException {
+    private boolean isIgnoredByGit(Path file) throws IOException {
         for (Path at = file; at != null && !at.equals(root); at = at.getParent()) {
             if (matchesGitPattern(at, !at.equals(file))) {
                 return true;

@@ -19,7 +19,7 @@ final class SendWarnings {
      * @param given its path as the user wrote it
      * @param manifest the manifest that the scan wrote
      */
-    static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Found found) throws IOException {
+    static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Result found) throws IOException {
         Path absolute = given.toAbsolutePath().normalize();
         LinkCheck links = new LinkCheck(root, absolute, found.excluded());
         ManifestReader entries = ManifestReader.of(manifest);
@@ -38,7 +38,7 @@ final class SendWarnings {
                     + (found.specialCount() == 1 ? " file" : " files") + "; --owner sends them");
         }
         warnings.addAll(links.warnings());
-        warnings.addAll(AttributeCheck.of(root, sink -> {
+        warnings.addAll(AttributeCheck.warningsFor(root, sink -> {
             for (ManifestReader all = ManifestReader.of(manifest); all.hasNext(); ) {
                 ManifestEntry entry = all.next();
                 if (entry.kind() != ManifestEntry.Kind.SYMBOLIC_LINK) {

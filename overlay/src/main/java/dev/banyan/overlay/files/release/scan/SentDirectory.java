@@ -56,14 +56,14 @@ public record SentDirectory(
                         StoreException.Kind.IO,
                         "cannot send '" + directory + "': name a directory; is a variable unset?");
             }
-            NodeState.requireOutside(root);
+            StateDirectoryCheck.requireOutside(root);
             IgnoreRules rules = IgnoreRules.of(root, exclude, include);
             SentModes modes = new SentModes(executable);
-            DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, modes, manifest);
-            List<String> notes = joined(
-                    joined(rules.finish(directory, found.excluded()), modes.finish(directory)),
+            DirectoryScan.Result found = DirectoryScan.of(root, rules, withOwners, modes, manifest);
+            List<String> notes = concatenate(
+                    concatenate(rules.finish(directory, found.excluded()), modes.finish(directory)),
                     SendWarnings.of(root, directory, manifest, found));
-            return scanned(root, manifest, found, withOwners, keepVersions, notes);
+            return fromScan(root, manifest, found, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)
@@ -88,12 +88,12 @@ public record SentDirectory(
         try {
             // Opened only for the error message about a missing, unreadable or irregular file.
             SourceFile.open(file, FileOpener.SYSTEM).close();
-            NodeState.requireOutside(file);
+            StateDirectoryCheck.requireOutside(file);
             Path real = file.toRealPath();
             SentModes modes = new SentModes(executable);
-            DirectoryScan.Found found = DirectoryScan.ofFile(real, withOwners, modes, manifest);
-            List<String> notes = joined(modes.finish(file), AttributeCheck.ofFile(real));
-            return scanned(Objects.requireNonNull(real.getParent()), manifest, found, withOwners, keepVersions, notes);
+            DirectoryScan.Result found = DirectoryScan.ofFile(real, withOwners, modes, manifest);
+            List<String> notes = concatenate(modes.finish(file), AttributeCheck.warningsForFile(real));
+            return fromScan(Objects.requireNonNull(real.getParent()), manifest, found, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             manifest.close();
             throw e;
@@ -117,10 +117,10 @@ public record SentDirectory(
         return new SentDirectory(stream, header, notes, Optional.empty());
     }
 
-    private static SentDirectory scanned(
+    private static SentDirectory fromScan(
             Path root,
             FileChannel manifest,
-            DirectoryScan.Found found,
+            DirectoryScan.Result found,
             boolean withOwners,
             int keepVersions,
             List<String> notes)
@@ -131,7 +131,7 @@ public record SentDirectory(
         return new SentDirectory(content, header, notes, Optional.empty());
     }
 
-    private static List<String> joined(List<String> first, List<String> second) {
+    private static List<String> concatenate(List<String> first, List<String> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 

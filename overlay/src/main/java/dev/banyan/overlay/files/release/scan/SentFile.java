@@ -22,12 +22,12 @@ public record SentFile(SourceFile content, List<String> notes) {
     public static SentFile open(Path file, List<String> executable) throws StoreException {
         SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
         try {
-            NodeState.requireOutside(file);
+            StateDirectoryCheck.requireOutside(file);
             SentModes modes = new SentModes(executable);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
             // A non-executable file from a system without modes gets its mode from each recipient's umask.
             if (SentModes.isExecutable(mode)) {
-                content.announceMode(mode);
+                content.overrideMode(mode);
             }
             return new SentFile(content, modes.finish(file));
         } catch (IOException e) {

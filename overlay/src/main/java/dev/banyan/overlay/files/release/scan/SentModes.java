@@ -21,20 +21,20 @@ import java.util.Set;
  * written into the manifest, so they are the same on all recipients, whichever Banyan release they run. Used for one scan, on one thread.
  */
 final class SentModes {
-    private static final int DIRECTORY = 0755;
-    private static final int FILE = 0644;
+    private static final int DEFAULT_DIRECTORY_MODE = 0755;
+    private static final int DEFAULT_FILE_MODE = 0644;
     private static final int OWNER_EXECUTES = 0100;
     private static final int ALL_READ = 0444;
 
     /** Linux reads no more of a script's first line. */
     private static final int HEAD_BYTES = 256;
 
-    private static final String SCRIPT = "#!";
-    private static final String ELF = "\177ELF";
+    private static final String SHEBANG = "#!";
+    private static final String ELF_MAGIC = "\177ELF";
 
     private final Map<String, IgnorePattern> patterns = new LinkedHashMap<>();
     private final Set<String> unmatched;
-    private final Examples windowsScripts = new Examples();
+    private final ScanFindings windowsScripts = new ScanFindings();
 
     /** @param globs in {@code .gitignore} syntax; one that matches a directory applies to all files below it */
     SentModes(List<String> globs) {
@@ -47,7 +47,7 @@ final class SentModes {
     }
 
     int ofDirectory(int ownMode) {
-        return ownMode == FileModes.NONE ? DIRECTORY : ownMode;
+        return ownMode == FileModes.NONE ? DEFAULT_DIRECTORY_MODE : ownMode;
     }
 
     /** @param path raw, below the directory that is sent */
@@ -60,11 +60,11 @@ final class SentModes {
         try (InputStream in = Files.newInputStream(file)) {
             head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
         }
-        if (head.startsWith(SCRIPT) && head.startsWith("\r\n", head.indexOf('\n') - 1)) {
+        if (head.startsWith(SHEBANG) && head.startsWith("\r\n", head.indexOf('\n') - 1)) {
             windowsScripts.add(RawNames.text(path));
         }
-        int mode = ownMode == FileModes.NONE ? FILE : ownMode;
-        return isMarkedExecutable || head.startsWith(SCRIPT) || head.startsWith(ELF)
+        int mode = ownMode == FileModes.NONE ? DEFAULT_FILE_MODE : ownMode;
+        return isMarkedExecutable || head.startsWith(SHEBANG) || head.startsWith(ELF_MAGIC)
                 ? mode | OWNER_EXECUTES | (mode & ALL_READ) >> 2
                 : mode;
     }

@@ -2,8 +2,8 @@ package dev.banyan.overlay.files.release.store;
 
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
-import dev.banyan.overlay.files.release.core.History;
-import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionCopy;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,14 +41,14 @@ public record HeldVersion(
      *
      * @param only the name to report; empty for all
      */
-    public static List<HeldVersion> in(Path receiveDirectory, Optional<String> only) throws IOException {
+    public static List<HeldVersion> listIn(Path receiveDirectory, Optional<String> only) throws IOException {
         List<HeldVersion> held = new ArrayList<>();
         for (String name : VersionLayout.names(receiveDirectory)) {
             if (only.isPresent() && !only.get().equals(name)) {
                 continue;
             }
             Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);
-            int current = versions.current().map(StoredVersion::number).orElse(History.NONE);
+            int current = versions.current().map(StoredVersion::number).orElse(VersionHistory.NONE);
             for (StoredVersion version : versions.all()) {
                 VersionMetadata metadata = version.metadata();
                 held.add(new HeldVersion(
@@ -73,20 +73,20 @@ public record HeldVersion(
     }
 
     /** Converts one member's reports about one name to a history, numbering the versions in the order of the list. */
-    public static History historyOf(List<HeldVersion> held) {
-        List<Version> versions = new ArrayList<>();
-        int current = History.NONE;
+    public static VersionHistory historyOf(List<HeldVersion> held) {
+        List<VersionCopy> versions = new ArrayList<>();
+        int current = VersionHistory.NONE;
         for (HeldVersion one : held) {
             versions.add(one.asVersion(versions.size() + 1));
             current = one.present ? versions.size() : current;
         }
-        return new History(versions, current, ReleaseStamp.NONE, List.of());
+        return new VersionHistory(versions, current, ReleaseStamp.NONE, List.of());
     }
 
-    private Version asVersion(int number) {
+    private VersionCopy asVersion(int number) {
         Optional<VersionId> replaced =
                 before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
         VersionId id = new VersionId(version, content);
-        return new Version(number, id, replaced, new ReleaseStamp(sentMillis, transfer), forAll, 0, sinceMillis);
+        return new VersionCopy(number, id, replaced, new ReleaseStamp(sentMillis, transfer), forAll, 0, sinceMillis);
     }
 }

@@ -32,7 +32,7 @@ public final class Integrity {
     /** False if only metadata can be compared: the version has no content ID, or its modes forbid this node to read it. */
     private boolean comparesDigest;
     /** The first file with a new modification time; the likely cause of a different digest. */
-    private Optional<String> touched = Optional.empty();
+    private Optional<String> firstFileWithNewTime = Optional.empty();
 
     private Integrity(StoredVersion version, FileOpener opener) {
         this.version = version;
@@ -41,7 +41,7 @@ public final class Integrity {
     }
 
     /** Describes the first modification found; empty if the version is intact. Reads all its files. */
-    public static Optional<String> damage(StoredVersion version, FileOpener opener) {
+    public static Optional<String> findDamage(StoredVersion version, FileOpener opener) {
         try (FileChannel manifest = version.openManifest(opener)) {
             return new Integrity(version, opener).check(manifest);
         } catch (IOException e) {
@@ -50,7 +50,7 @@ public final class Integrity {
     }
 
     /** The files and links at or below a relative path that appear to be as they were sent. No contents are read. */
-    static Set<Path> untouched(StoredVersion version, Path below, FileOpener opener) throws IOException {
+    static Set<Path> unmodifiedPaths(StoredVersion version, Path below, FileOpener opener) throws IOException {
         Set<Path> paths = new HashSet<>();
         try (FileChannel manifest = version.openManifest(opener)) {
             for (ManifestReader entries = entries(version, manifest); entries.hasNext(); ) {
@@ -61,7 +61,7 @@ public final class Integrity {
                     FileStatus status = FileStatus.of(path);
                     if (status.type() == FileStatus.Type.LINK
                             || (status.sizeBytes() == entry.sizeBytes()
-                                    && DirectoryContent.isTimeOf(entry.modified(), status.modified()))) {
+                                    && DirectoryContent.isSameModificationTime(entry.modified(), status.modified()))) {
                         paths.add(relative);
                     }
                 }
@@ -75,17 +75,17 @@ public final class Integrity {
                         ManifestReader.Bytes.of(manifest),
                         manifest.size(),
                         version.metadata().contentBytes())
-                .read();
+                .newReader();
     }
 
     /** Describes the first file that is missing or has another length; empty if there is none. No contents are read. */
-    public static Optional<String> missing(StoredVersion version, FileOpener opener) {
+    public static Optional<String> findMissingFile(StoredVersion version, FileOpener opener) {
         try (FileChannel manifest = version.openManifest(opener)) {
             for (ManifestReader entries = ManifestReader.of(manifest); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                File file = version.original(entry).toFile();
+                File file = version.sentLocation(entry).toFile();
                 if (entry.kind() == ManifestEntry.Kind.FILE && !(file.isFile() && file.length() == entry.sizeBytes())) {
-                    return Optional.of(entry.text() + " is missing or incomplete");
+                    return Optional.of(entry.displayPath() + " is missing or incomplete");
                 }
             }
             return Optional.empty();
@@ -101,15 +101,15 @@ public final class Integrity {
             ManifestEntry entry = entries.next();
             try {
                 if (!isIntact(entry)) {
-                    return Optional.of(entry.text() + " was modified");
+                    return Optional.of(entry.displayPath() + " was modified");
                 }
             } catch (NoSuchFileException e) {
-                return Optional.of(entry.text() + " is missing");
+                return Optional.of(entry.displayPath() + " is missing");
             } catch (AccessDeniedException e) {
                 comparesDigest = false;
             }
         }
-        Optional<String> suspect = touched.map(file -> file + " was modified");
+        Optional<String> suspect = firstFileWithNewTime.map(file -> file + " was modified");
         if (!comparesDigest) {
             return suspect;
         }
@@ -127,17 +127,18 @@ public final class Integrity {
                 status.type() == FileStatus.Type.LINK
                         && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
             case HARD_LINK -> status.type() == FileStatus.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
-            case FILE -> status.type() == FileStatus.Type.FILE && addFile(entry, path, status);
+            case FILE -> status.type() == FileStatus.Type.FILE && checkAndDigestFile(entry, path, status);
         };
     }
 
-    private boolean addFile(ManifestEntry entry, Path path, FileStatus status) throws IOException {
+    private boolean checkAndDigestFile(ManifestEntry entry, Path path, FileStatus status) throws IOException {
         boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~status.mode() & OWNER_EXECUTES) != 0;
         if (status.sizeBytes() != entry.sizeBytes() || lostExecute) {
             return false;
         }
-        if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), status.modified())) {
-            touched = Optional.of(entry.text());
+        if (firstFileWithNewTime.isEmpty()
+                && !DirectoryContent.isSameModificationTime(entry.modified(), status.modified())) {
+            firstFileWithNewTime = Optional.of(entry.displayPath());
         }
         if (comparesDigest && entry.sizeBytes() > 0) {
             try (FileChannel file = opener.openNoFollow(path)) {
@@ -148,6 +149,6 @@ public final class Integrity {
     }
 
     private Path pathOf(String raw) {
-        return new SharedPaths(version.directory()).original(RawNames.toPath(raw));
+        return new SharedPaths(version.directory()).sentLocation(RawNames.toPath(raw));
     }
 }

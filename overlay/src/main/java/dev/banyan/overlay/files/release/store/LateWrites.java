@@ -32,7 +32,7 @@ record LateWrites(Path holder, SharedStorage storage) {
     record Copies(int format, Map<String, Long> sinceMillis) {}
 
     /** Records the time at which a path is about to be copied to the shared storage. */
-    void expect(Path relative) {
+    void recordCopyStart(Path relative) {
         try {
             Map<String, Long> since = new TreeMap<>(read(holder));
             if (since.putIfAbsent(relative.toString(), System.currentTimeMillis() - RESOLUTION_MILLIS) == null) {
@@ -60,7 +60,7 @@ record LateWrites(Path holder, SharedStorage storage) {
             for (Map.Entry<String, Long> copy : read(holder).entrySet()) {
                 Path relative = Path.of(copy.getKey());
                 for (Path files : new SharedPaths(holder).roots()) {
-                    if (SharedStorage.isPlain(files, relative)) {
+                    if (SharedStorage.existsWithoutLinks(files, relative)) {
                         save(files, relative, copy.getValue());
                     } else {
                         requireSearchable(files, relative);
@@ -93,7 +93,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         Path own = files.resolve(relative);
         Path shared = storage.root().resolve(relative);
         // The status change time, unlike the modification time, also reveals a file that was moved here.
-        boolean isChanged = FileStatus.changed(own).toEpochMilli() >= sinceMillis;
+        boolean isChanged = FileStatus.changeTime(own).toEpochMilli() >= sinceMillis;
         if (Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)) {
             // The directory may have been moved here, which does not change the times of its files.
             try (DirectoryStream<Path> children = Files.newDirectoryStream(own)) {
@@ -103,7 +103,7 @@ record LateWrites(Path holder, SharedStorage storage) {
             }
         } else if (isChanged
                 && (Files.isSymbolicLink(own) || Files.isRegularFile(own))
-                && !SharedStorage.isCopy(own, shared)) {
+                && !SharedStorage.hasSameContent(own, shared)) {
             Path saved = storage.setAside(own, relative);
             LOG.warn(
                     "{} may have been written while it became shared, and differs from {}; it has been saved as {}",

@@ -10,5 +10,5 @@ public interface Pins {
     Pins NONE = layout -> List.of();
 
     /** Reads the pinned IDs of a name. Pruning calls this under {@link Versions#lock}, so that it cannot miss a new pin. */
-    List<VersionId> of(VersionLayout layout) throws IOException;
+    List<VersionId> pinnedVersions(VersionLayout layout) throws IOException;
 }

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.release.store;
 
-import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,18 +42,19 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String
     }
 
     private void runLater(Versions versions) {
-        later(() -> disk.execute(() -> run(versions)));
+        afterGracePeriod(() -> disk.execute(() -> run(versions)));
     }
 
-    private static void later(Runnable task) {
-        CompletableFuture.delayedExecutor(History.GRACE.plus(SLACK).toSeconds(), TimeUnit.SECONDS, Runnable::run)
+    private static void afterGracePeriod(Runnable task) {
+        CompletableFuture.delayedExecutor(
+                        VersionHistory.PRUNING_GRACE.plus(SLACK).toSeconds(), TimeUnit.SECONDS, Runnable::run)
                 .execute(task);
     }
 
     private void run(Versions versions) {
         try {
-            if (!versions.sweep(clock.instant(), pins, discarded) && IN_USE.add(versions.target())) {
-                later(() -> {
+            if (!versions.prune(clock.instant(), pins, discarded) && IN_USE.add(versions.target())) {
+                afterGracePeriod(() -> {
                     IN_USE.remove(versions.target());
                     disk.execute(() -> run(versions));
                 });

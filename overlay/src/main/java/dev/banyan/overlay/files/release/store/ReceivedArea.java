@@ -30,7 +30,7 @@ public final class ReceivedArea implements StorageArea {
 
     private final Supplier<List<Path>> directories;
     private final Pruning pruning;
-    private final VersionIndex index = new VersionIndex(this::names);
+    private final VersionIndex index = new VersionIndex(this::versionsOfAllNames);
 
     /** @param directories returns the receive directories, without duplicates */
     public ReceivedArea(Supplier<List<Path>> directories, Pruning pruning) {
@@ -38,7 +38,7 @@ public final class ReceivedArea implements StorageArea {
         this.pruning = pruning;
     }
 
-    private List<Versions> names() {
+    private List<Versions> versionsOfAllNames() {
         List<Versions> names = new ArrayList<>();
         for (Path directory : directories.get()) {
             try {
@@ -55,7 +55,7 @@ public final class ReceivedArea implements StorageArea {
     public List<StoredItem> items() {
         List<StoredItem> items = new ArrayList<>();
         Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
-        names().forEach(versions -> items.addAll(itemsOf(versions, open)));
+        versionsOfAllNames().forEach(versions -> items.addAll(itemsOf(versions, open)));
         for (Path directory : directories.get()) {
             List<Path> entries = ContentIndex.list(directory, Integer.MAX_VALUE);
             List<StoredItem> partial = PartialCopyCleaner.items(entries);
@@ -65,7 +65,7 @@ public final class ReceivedArea implements StorageArea {
             for (Path entry : entries) {
                 String name = String.valueOf(entry.getFileName());
                 if (!temporary.contains(entry) && Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
-                    items.add(StoredItem.kept(StorageKind.FILE, name, List.of(entry)));
+                    items.add(StoredItem.protectedItem(StorageKind.FILE, name, List.of(entry)));
                 } else if (name.endsWith(SharedStorage.SUFFIX) && !name.equals(SharedStorage.SUFFIX)) {
                     String deployed = name.substring(0, name.length() - SharedStorage.SUFFIX.length());
                     items.addAll(new SharedStorage(directory.resolve(deployed), FileOpener.SYSTEM).items(deployed));
@@ -77,10 +77,11 @@ public final class ReceivedArea implements StorageArea {
 
     private List<StoredItem> itemsOf(Versions versions, Supplier<OpenFiles> open) {
         StorageKind kind = versions.holdsImages() ? StorageKind.IMAGE : StorageKind.VERSION;
-        String name = StoredImages.readable(String.valueOf(versions.target().getFileName()));
+        String name = StoredImages.readableName(String.valueOf(versions.target().getFileName()));
         Map<Path, StoredItem> items = new LinkedHashMap<>();
         try {
-            versions.directories().forEach(path -> items.put(path, StoredItem.kept(kind, name, List.of(path))));
+            versions.directories()
+                    .forEach(path -> items.put(path, StoredItem.protectedItem(kind, name, List.of(path))));
             for (StoredVersion version : versions.evictable(pruning.clock().instant(), pruning.pins(), open)) {
                 items.put(
                         version.directory(),

@@ -2,7 +2,7 @@ package dev.banyan.overlay.files.release.store;
 
 import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
-import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
@@ -45,7 +45,7 @@ public record SharedPaths(Path holder) {
     private static final String DISPLACED = "displaced-";
 
     /** The location of the file that was sent for a manifest path: in {@code shipped} if a link has replaced it, else in {@code files}. */
-    Path original(Path relative) {
+    Path sentLocation(Path relative) {
         Path shipped = holder.resolve(SHIPPED);
         boolean isMoved = shipped.toFile().exists()
                 && !relative.toString().isEmpty()
@@ -59,13 +59,13 @@ public record SharedPaths(Path holder) {
     }
 
     /** The files and directories with which an application had replaced a link. */
-    List<Path> displaced() {
+    List<Path> displacedFiles() {
         return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
                 .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
                 .toList();
     }
 
-    public List<String> linked() throws IOException {
+    public List<String> linkedPaths() throws IOException {
         Path list = holder.resolve(LIST);
         try {
             return Files.exists(list) ? List.of(JsonFile.read(list, String[].class)) : List.of();
@@ -80,7 +80,7 @@ public record SharedPaths(Path holder) {
 
     private List<String> findLinks() throws IOException {
         Path versions = Objects.requireNonNull(holder.getParent());
-        Path storage = versions.resolveSibling(StoredName.ofVersions(versions) + SharedStorage.SUFFIX);
+        Path storage = versions.resolveSibling(StoredName.nameFromVersionsDirectory(versions) + SharedStorage.SUFFIX);
         Path files = Versions.filesIn(holder);
         List<String> paths = new ArrayList<>();
         try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (path, facts) -> facts.isSymbolicLink())) {
@@ -98,7 +98,7 @@ public record SharedPaths(Path holder) {
 
     /** Whether these paths are linked, themselves or through a parent, and all links are intact. */
     public boolean areLinked(List<String> paths) throws IOException {
-        List<String> linked = linked();
+        List<String> linked = linkedPaths();
         return paths.stream().allMatch(path -> linked.stream().anyMatch(Path.of(path)::startsWith))
                 && linked.stream().allMatch(path -> {
                     Path link = Versions.filesIn(holder).resolve(path);
@@ -107,7 +107,7 @@ public record SharedPaths(Path holder) {
     }
 
     /** Fails if a parent of a shared path is a link or a file instead of a directory. {@code files} is the version's root. */
-    public static void requireParents(Path files, List<String> paths) throws StoreException {
+    public static void requireDirectoryParents(Path files, List<String> paths) throws StoreException {
         for (String path : paths) {
             for (Path parent = Path.of(path).getParent(); parent != null; parent = parent.getParent()) {
                 if (Files.exists(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)
@@ -118,12 +118,12 @@ public record SharedPaths(Path holder) {
         }
     }
 
-    /** As {@link #requireParents(Path, List)}, for a version that is not on disk. */
-    public static void requireParents(ManifestReader entries, List<String> paths) throws IOException {
+    /** As {@link #requireDirectoryParents(Path, List)}, for a version that is not on disk. */
+    public static void requireDirectoryParents(ManifestReader entries, List<String> paths) throws IOException {
         while (!paths.isEmpty() && entries.hasNext()) {
             ManifestEntry entry = entries.next();
             for (String path : paths) {
-                if (entry.kind() != ManifestEntry.Kind.DIRECTORY && path.startsWith(entry.text() + "/")) {
+                if (entry.kind() != ManifestEntry.Kind.DIRECTORY && path.startsWith(entry.displayPath() + "/")) {
                     throw notDirectory(Path.of(path), RawNames.toPath(entry.path()));
                 }
             }
@@ -131,7 +131,7 @@ public record SharedPaths(Path holder) {
     }
 
     private static StoreException notDirectory(Path shared, Path parent) {
-        return StoreException.refused("cannot share " + shared + ": " + parent
+        return StoreException.nameRefused("cannot share " + shared + ": " + parent
                 + " is a link or a file in this version; share that path instead");
     }
 
@@ -156,7 +156,7 @@ public record SharedPaths(Path holder) {
     private void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running, boolean isProvisional)
             throws IOException {
         Path storage = shared.root();
-        List<String> before = linked();
+        List<String> before = linkedPaths();
         for (String path : before) {
             if (!paths.contains(path)) {
                 unlink(Path.of(path), storage);
@@ -164,21 +164,21 @@ public record SharedPaths(Path holder) {
         }
         // Check before writing the list: a listed path with an invalid parent could not be unlinked, which would block
         // the version.
-        requireParents(Versions.filesIn(holder), paths);
+        requireDirectoryParents(Versions.filesIn(holder), paths);
         if (!before.equals(paths)) {
             JsonFile.write(holder.resolve(LIST), paths);
         }
         for (String path : paths) {
             Path relative = Path.of(path);
             Path inVersion = createParents(Versions.filesIn(holder), relative);
-            if (isProvisional && running.isPresent() && shared.isInUse(relative, running.get())) {
+            if (isProvisional && running.isPresent() && shared.hasUnsharedData(relative, running.get())) {
                 unlink(relative, storage);
-                replace(inVersion, relative, running.get().files());
+                replaceWithLink(inVersion, relative, running.get().files());
                 continue;
             }
             shared.prepare(path, running, Versions.filesIn(holder));
-            if (!isLink(inVersion, storage.resolve(relative))) {
-                replace(inVersion, relative, storage);
+            if (!linksTo(inVersion, storage.resolve(relative))) {
+                replaceWithLink(inVersion, relative, storage);
             }
         }
     }
@@ -187,7 +187,7 @@ public record SharedPaths(Path holder) {
         return Objects.requireNonNull(link.getParent()).relativize(shared);
     }
 
-    private static boolean isLink(Path link, Path shared) throws IOException {
+    private static boolean linksTo(Path link, Path shared) throws IOException {
         return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
     }
 
@@ -198,14 +198,14 @@ public record SharedPaths(Path holder) {
         }
         Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
         Path own = holder.normalize();
-        return isLink(link, storage.resolve(relative))
+        return linksTo(link, storage.resolve(relative))
                 || (target.endsWith(relative)
                         && target.startsWith(Objects.requireNonNull(own.getParent()))
                         && !target.startsWith(own));
     }
 
-    private void replace(Path inVersion, Path relative, Path storage) throws IOException {
-        whileWritable(inVersion, () -> {
+    private void replaceWithLink(Path inVersion, Path relative, Path storage) throws IOException {
+        withWritableParent(inVersion, () -> {
             if (isOwnLink(inVersion, relative, storage)) {
                 AtomicFile.at(inVersion).delete();
             }
@@ -217,15 +217,15 @@ public record SharedPaths(Path holder) {
                         : shipped;
                 AtomicFile.at(saved).moveFrom(inVersion);
             }
-            Links.createSymbolic(inVersion, linkText(inVersion, storage.resolve(relative)));
-            AtomicFile.at(inVersion).syncName();
+            FileLinks.createSymbolic(inVersion, linkText(inVersion, storage.resolve(relative)));
+            AtomicFile.at(inVersion).syncParent();
         });
     }
 
     private void unlink(Path relative, Path storage) throws IOException {
         Path inVersion = createParents(Versions.filesIn(holder), relative);
         Path shipped = holder.resolve(SHIPPED).resolve(relative);
-        whileWritable(inVersion, () -> {
+        withWritableParent(inVersion, () -> {
             if (isOwnLink(inVersion, relative, storage)) {
                 AtomicFile.at(inVersion).delete();
             }
@@ -242,13 +242,13 @@ public record SharedPaths(Path holder) {
     }
 
     /** Runs the step while the path's parent is writable. A build may have made that directory read-only. */
-    static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
+    static void withWritableParent(Path path, CommitGuard.Step step) throws IOException {
         File parent = Objects.requireNonNull(path.getParent()).toFile();
-        boolean isOpened = !parent.canWrite() && parent.setWritable(true);
+        boolean wasMadeWritable = !parent.canWrite() && parent.setWritable(true);
         try {
             step.run();
         } finally {
-            if (isOpened && !parent.setWritable(false)) {
+            if (wasMadeWritable && !parent.setWritable(false)) {
                 LOG.warn("cannot make {} read-only again", parent);
             }
         }
@@ -259,7 +259,7 @@ public record SharedPaths(Path holder) {
         for (int count = 1; count < relative.getNameCount(); count++) {
             Path parent = root.resolve(relative.subpath(0, count));
             if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
-                whileWritable(parent, () -> VersionLayout.createOpenToAll(parent));
+                withWritableParent(parent, () -> VersionLayout.createOpenToAll(parent));
             } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
                 throw notDirectory(relative, relative.subpath(0, count));
             }

@@ -59,18 +59,18 @@ public final class SharedStorage {
     }
 
     /** Fails if sharing a path would lose data, or if the storage is itself a received directory, whose sender need not be a deployer. */
-    public void require(String path, Optional<StoredVersion> running) throws IOException {
+    public void requireShareable(String path, Optional<StoredVersion> running) throws IOException {
         Path files = running.map(StoredVersion::files).orElse(null);
         if (files != null
                 && !Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)
                 && Files.exists(files.resolve(path))
-                && !isPlain(files, Path.of(path))) {
-            throw StoreException.refused("cannot share " + path + ": the running version links it to "
+                && !existsWithoutLinks(files, Path.of(path))) {
+            throw StoreException.nameRefused("cannot share " + path + ": the running version links it to "
                     + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
                     + " as a link to that, or as a copy");
         }
         if (StoredName.isReceivedDirectory(root)) {
-            throw StoreException.refused("cannot keep shared paths in " + root
+            throw StoreException.nameRefused("cannot keep shared paths in " + root
                     + ": it is a directory that was sent; delete the link, or replace it with a copy");
         }
     }
@@ -83,17 +83,17 @@ public final class SharedStorage {
      * @param files the root of the version to be activated
      */
     void prepare(String path, Optional<StoredVersion> running, Path files) throws IOException {
-        require(path, running);
+        requireShareable(path, running);
         Path relative = Path.of(path);
         Path shared = root.resolve(relative);
-        StoredVersion inUse =
-                running.filter(version -> isPlain(version.files(), relative)).orElse(null);
+        StoredVersion inUse = running.filter(version -> existsWithoutLinks(version.files(), relative))
+                .orElse(null);
         if (inUse != null) {
-            new LateWrites(inUse.directory(), this).expect(relative);
+            new LateWrites(inUse.directory(), this).recordCopyStart(relative);
         }
         if (Files.exists(shared, LinkOption.NOFOLLOW_LINKS)) {
             if (inUse != null && Files.exists(shared)) {
-                merge(inUse.files(), relative, shared.toRealPath(), ignored(inUse, relative));
+                merge(inUse.files(), relative, shared.toRealPath(), skippedByMerge(inUse, relative));
             }
             return;
         }
@@ -103,18 +103,18 @@ public final class SharedStorage {
                 VersionLayout.createOpenToAll(parent);
             }
         }
-        if (inUse != null || isPlain(files, relative)) {
-            publish((inUse == null ? files : inUse.files()).resolve(relative), shared);
+        if (inUse != null || existsWithoutLinks(files, relative)) {
+            copyAtomically((inUse == null ? files : inUse.files()).resolve(relative), shared);
         } else if (isDirectory(path)) {
             VersionLayout.createOpenToAll(shared);
         }
     }
 
     /** Whether the data of a path is still in the running version. False for an unmodified file that the shared storage already has. */
-    boolean isInUse(Path relative, StoredVersion running) throws IOException {
-        return isPlain(running.files(), relative)
+    boolean hasUnsharedData(Path relative, StoredVersion running) throws IOException {
+        return existsWithoutLinks(running.files(), relative)
                 && !(Files.exists(root.resolve(relative))
-                        && ignored(running, relative).contains(relative));
+                        && skippedByMerge(running, relative).contains(relative));
     }
 
     /** Whether a shared path is created as a directory if no version contains it. */
@@ -124,7 +124,7 @@ public final class SharedStorage {
     }
 
     /** Whether a path exists and involves no link, which could lead out of the version. */
-    static boolean isPlain(Path files, Path relative) {
+    static boolean existsWithoutLinks(Path files, Path relative) {
         for (int count = 1; count <= relative.getNameCount(); count++) {
             if (Files.isSymbolicLink(files.resolve(relative.subpath(0, count)))) {
                 return false;
@@ -134,10 +134,10 @@ public final class SharedStorage {
     }
 
     /** The version's unmodified files, which are not merged into existing storage. Empty if the version shares a path below this one. */
-    private Set<Path> ignored(StoredVersion version, Path relative) throws IOException {
+    private Set<Path> skippedByMerge(StoredVersion version, Path relative) throws IOException {
         boolean isWidened = new SharedPaths(version.directory())
-                .linked().stream().anyMatch(path -> Path.of(path).startsWith(relative));
-        return isWidened ? Set.of() : Integrity.untouched(version, relative, opener);
+                .linkedPaths().stream().anyMatch(path -> Path.of(path).startsWith(relative));
+        return isWidened ? Set.of() : Integrity.unmodifiedPaths(version, relative, opener);
     }
 
     /** Copies to the storage the files that the application wrote while the path was not shared, as after a rollback. Follows no link. */
@@ -155,7 +155,7 @@ public final class SharedStorage {
             }
         } else if (!ignored.contains(relative)) {
             if (!Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
-                publish(from, to);
+                copyAtomically(from, to);
             } else if (!Files.isSymbolicLink(from)) {
                 resolveConflict(from, to, relative);
             }
@@ -171,7 +171,7 @@ public final class SharedStorage {
         boolean isNewer = areFiles && Files.getLastModifiedTime(from).compareTo(Files.getLastModifiedTime(to)) > 0;
         Path saved = setAside(isNewer ? to : from, relative);
         if (isNewer) {
-            publish(from, to);
+            copyAtomically(from, to);
         }
         LOG.warn("{} and {} differ; the older one has been saved as {}", from, to, saved);
     }
@@ -185,7 +185,7 @@ public final class SharedStorage {
         for (int copy = 1;
                 Files.exists(saved, LinkOption.NOFOLLOW_LINKS)
                         && !Files.isDirectory(unused, LinkOption.NOFOLLOW_LINKS)
-                        && !isCopy(unused, saved);
+                        && !hasSameContent(unused, saved);
                 copy++) {
             saved = saved.resolveSibling(modifiedMillis + "-" + copy);
         }
@@ -194,7 +194,7 @@ public final class SharedStorage {
             // Private, because the directories that protected the file are not copied.
             Permissions.set(root.resolve(REPLACED), Permissions.PRIVATE_DIRECTORY);
             AtomicFile.at(Objects.requireNonNull(saved.getParent()), opener).createDirectories();
-            publish(unused, saved);
+            copyAtomically(unused, saved);
         }
         return saved;
     }
@@ -202,7 +202,7 @@ public final class SharedStorage {
     /** Moves the remaining files of a pruned version into the shared storage, and returns their new directory. */
     Path keepUnshared(Path files) throws IOException {
         Path all = root.resolve(UNSHARED);
-        if (isSent() || Files.isSymbolicLink(all)) {
+        if (mayBeReceivedDirectory() || Files.isSymbolicLink(all)) {
             throw new IOException(all + " is a link, or part of a directory that was sent");
         }
         if (!Files.isDirectory(root)) {
@@ -217,7 +217,7 @@ public final class SharedStorage {
         try {
             AtomicFile.at(kept, opener).moveFrom(files);
         } catch (AtomicMoveNotSupportedException e) {
-            publish(files, kept);
+            copyAtomically(files, kept);
         }
         return kept;
     }
@@ -225,7 +225,7 @@ public final class SharedStorage {
     /** The shared data, and the files that {@link #keepUnshared} has saved. */
     List<StoredItem> items(String name) {
         Path all = root.resolve(UNSHARED);
-        if (!Files.isDirectory(root) || isSent()) {
+        if (!Files.isDirectory(root) || mayBeReceivedDirectory()) {
             return List.of();
         }
         List<StoredItem> items = new ArrayList<>();
@@ -233,7 +233,7 @@ public final class SharedStorage {
                 .filter(path -> !path.equals(all))
                 .toList();
         if (!shared.isEmpty()) {
-            items.add(StoredItem.kept(StorageKind.SHARED, name, shared));
+            items.add(StoredItem.protectedItem(StorageKind.SHARED, name, shared));
         }
         for (Path kept : Files.isSymbolicLink(all) ? List.<Path>of() : ContentIndex.list(all, Integer.MAX_VALUE)) {
             items.add(new StoredItem(StorageKind.UNSHARED, name, List.of(kept), Instant.EPOCH, Optional.of(() -> {
@@ -244,7 +244,7 @@ public final class SharedStorage {
         return items;
     }
 
-    private boolean isSent() {
+    private boolean mayBeReceivedDirectory() {
         try {
             return StoredName.isReceivedDirectory(root);
         } catch (IOException e) {
@@ -253,7 +253,7 @@ public final class SharedStorage {
     }
 
     /** Whether two paths are files with the same content, or links with the same target. */
-    static boolean isCopy(Path original, Path other) throws IOException {
+    static boolean hasSameContent(Path original, Path other) throws IOException {
         if (Files.isSymbolicLink(original)) {
             return Files.isSymbolicLink(other)
                     && Files.readSymbolicLink(original).equals(Files.readSymbolicLink(other));
@@ -264,7 +264,7 @@ public final class SharedStorage {
     }
 
     /** Copies a file or tree, which appears complete and durable or not at all. */
-    private void publish(Path from, Path to) throws IOException {
+    private void copyAtomically(Path from, Path to) throws IOException {
         Path partial = to.resolveSibling(PARTIAL);
         RecursiveDelete.delete(partial);
         if (copy(from, partial)) {
@@ -291,7 +291,7 @@ public final class SharedStorage {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
                 for (Path child : children) {
                     Path copy = to.resolve(child.getFileName());
-                    SharedPaths.whileWritable(copy, () -> copy(child, copy));
+                    SharedPaths.withWritableParent(copy, () -> copy(child, copy));
                 }
             }
             AtomicFile.syncDirectory(to, opener);

@@ -24,12 +24,12 @@ public final class StoredImages {
     }
 
     /** Whether a name is reserved for a repository. */
-    public static boolean isName(String name) {
+    public static boolean isRepositoryName(String name) {
         return NAME.matcher(name).matches();
     }
 
     /** Returns the repository part of a name that {@link #name} has made. Any other name is returned unchanged. */
-    public static String readable(String name) {
+    public static String readableName(String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches() ? parts.group(1) : name;
     }

@@ -5,7 +5,7 @@ import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionCopy;
 import dev.banyan.overlay.files.release.manifest.DirectoryContent;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
@@ -30,21 +30,21 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
 
     /** A marker file with the name of the only file, if the version was deployed as a single file. */
-    private static final String FILE = "file";
+    private static final String SINGLE_FILE_MARKER = "file";
 
     /** A marker file that describes the modification that a verification has found. */
-    private static final String MODIFIED = "modified";
+    private static final String MODIFIED_MARKER = "modified";
 
     public Path files() {
         return Versions.filesIn(directory);
     }
 
     /** The location of an entry as it was sent, even if its path is shared now. */
-    public Path original(ManifestEntry entry) {
-        return new SharedPaths(directory).original(RawNames.toPath(entry.path()));
+    public Path sentLocation(ManifestEntry entry) {
+        return new SharedPaths(directory).sentLocation(RawNames.toPath(entry.path()));
     }
 
-    public Version asVersion() {
+    public VersionCopy asVersion() {
         return metadata.asVersion(number, lastUse.toEpochMilli());
     }
 
@@ -55,7 +55,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     /** Opens the version as the stream in which it arrived. The caller closes the stream. */
     public DirectoryContent open(FileOpener opener, CommitGuard.Step onIdentical) throws IOException {
         return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onIdentical)
-                .located(new SharedPaths(directory)::original, true);
+                .withLocator(new SharedPaths(directory)::sentLocation, true);
     }
 
     public DirectoryContent open(FileOpener opener) throws IOException {
@@ -64,12 +64,12 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     /** Opens the stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
     public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
-        return open(opener).located(new SharedPaths(directory)::original, false);
+        return open(opener).withLocator(new SharedPaths(directory)::sentLocation, false);
     }
 
     /** The directory or file to which the name points while this version is current. */
     public Path linkTarget() throws IOException {
-        Path file = directory.resolve(FILE);
+        Path file = directory.resolve(SINGLE_FILE_MARKER);
         try {
             return Files.exists(file) ? files().resolve(JsonFile.read(file, String.class)) : files();
         } catch (IOException e) {
@@ -91,18 +91,18 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     }
 
     /** Sets {@link #linkTarget} to the named file in the version, or to the whole version if the name is empty. */
-    public void exposeFile(String name) throws IOException {
+    public void setLinkTarget(String name) throws IOException {
         // Write only if something changes, because a rollback must work on a full disk.
         if (!linkTarget().equals(files().resolve(name))) {
-            mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+            writeOrDeleteMarker(SINGLE_FILE_MARKER, Optional.of(name).filter(text -> !text.isEmpty()));
         }
     }
 
     /** Describes the modification that the last verification has found; empty if it found none. */
     public Optional<String> modification() {
         try {
-            return Files.exists(directory.resolve(MODIFIED))
-                    ? Optional.of(JsonFile.read(directory.resolve(MODIFIED), String.class))
+            return Files.exists(directory.resolve(MODIFIED_MARKER))
+                    ? Optional.of(JsonFile.read(directory.resolve(MODIFIED_MARKER), String.class))
                     : Optional.empty();
         } catch (IOException e) {
             return Optional.of("its files were modified");
@@ -110,10 +110,10 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     }
 
     public void recordModification(Optional<String> description) throws IOException {
-        mark(MODIFIED, description);
+        writeOrDeleteMarker(MODIFIED_MARKER, description);
     }
 
-    private void mark(String name, Optional<String> text) throws IOException {
+    private void writeOrDeleteMarker(String name, Optional<String> text) throws IOException {
         if (text.isPresent()) {
             JsonFile.write(directory.resolve(name), text.get());
         } else {

@@ -43,13 +43,13 @@ public final class UnsharedFiles {
     private final Path files;
     private final List<String> discarded;
     private final FileOpener opener;
-    private final List<String> named = new ArrayList<>();
+    private final List<String> examples = new ArrayList<>();
     private final Set<Path> linked = new HashSet<>();
     private final Set<Path> copied = new HashSet<>();
     private long count;
 
     /** Whether some sent file still has its original length, but a different modification time. */
-    private boolean hasTouched;
+    private boolean foundChangedTime;
 
     private boolean ignoresTimes;
     private boolean deletesSentAndDiscarded;
@@ -80,7 +80,7 @@ public final class UnsharedFiles {
         if (!Files.isDirectory(found.files, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        for (Path displaced : new SharedPaths(holder).displaced()) {
+        for (Path displaced : new SharedPaths(holder).displacedFiles()) {
             makeAccessible(found.files);
             AtomicFile.at(found.files.resolve(displaced.getFileName()), opener).moveFrom(displaced);
         }
@@ -107,15 +107,16 @@ public final class UnsharedFiles {
     }
 
     private String names() {
-        return String.join(", ", named) + (count > named.size() ? " and " + (count - named.size()) + " more" : "");
+        return String.join(", ", examples)
+                + (count > examples.size() ? " and " + (count - examples.size()) + " more" : "");
     }
 
     private void find() throws IOException {
-        new SharedPaths(holder).linked().forEach(path -> linked.add(Path.of(path)));
+        new SharedPaths(holder).linkedPaths().forEach(path -> linked.add(Path.of(path)));
         copied.addAll(LateWrites.copiedPaths(holder));
         traverse();
         // Hooks often change only the times.
-        if (hasTouched && isIntact()) {
+        if (foundChangedTime && isIntact()) {
             ignoresTimes = true;
             traverse();
         }
@@ -123,7 +124,7 @@ public final class UnsharedFiles {
 
     private boolean isIntact() {
         try {
-            return Integrity.damage(Versions.read(holder), opener).isEmpty();
+            return Integrity.findDamage(Versions.read(holder), opener).isEmpty();
         } catch (IOException e) {
             return false;
         }
@@ -131,7 +132,7 @@ public final class UnsharedFiles {
 
     private void traverse() throws IOException {
         count = 0;
-        named.clear();
+        examples.clear();
         Deque<OpenDirectory> open = new ArrayDeque<>();
         try (FileChannel manifest = opener.open(Versions.manifestIn(holder), Set.of(StandardOpenOption.READ))) {
             ManifestReader entries = ManifestReader.of(manifest);
@@ -150,7 +151,7 @@ public final class UnsharedFiles {
                         || relative.endsWith("..")
                         || relative.endsWith(".")
                         || entry.path().isEmpty()) {
-                    throw ManifestReader.damaged(entry.text() + " is out of order");
+                    throw ManifestReader.corruptManifest(entry.displayPath() + " is out of order");
                 }
                 boolean isSent = open.element().isExamined() && isAsSent(entry, relative);
                 if (isSent) {
@@ -162,7 +163,7 @@ public final class UnsharedFiles {
                                     ? enter(entry.path(), relative)
                                     : new OpenDirectory(entry.path(), relative, false, Set.of()));
                 } else if (isSent) {
-                    dispose(relative);
+                    deleteIfPruning(relative);
                 }
             }
         }
@@ -200,14 +201,14 @@ public final class UnsharedFiles {
             case FILE ->
                 status.type() == FileStatus.Type.FILE
                         && status.sizeBytes() == entry.sizeBytes()
-                        && hasTime(entry, status);
-            case HARD_LINK -> status.type() == FileStatus.Type.FILE && hasTime(entry, status);
+                        && hasSentTime(entry, status);
+            case HARD_LINK -> status.type() == FileStatus.Type.FILE && hasSentTime(entry, status);
         };
     }
 
-    private boolean hasTime(ManifestEntry entry, FileStatus status) {
-        boolean isSame = ignoresTimes || DirectoryContent.isTimeOf(entry.modified(), status.modified());
-        hasTouched |= !isSame;
+    private boolean hasSentTime(ManifestEntry entry, FileStatus status) {
+        boolean isSame = ignoresTimes || DirectoryContent.isSameModificationTime(entry.modified(), status.modified());
+        foundChangedTime |= !isSame;
         return isSame;
     }
 
@@ -237,23 +238,23 @@ public final class UnsharedFiles {
         if (copied.contains(relative)
                 || (isLink && linked.contains(relative))
                 || discarded.contains(String.valueOf(relative.getFileName()))) {
-            dispose(relative);
+            deleteIfPruning(relative);
         } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             examineEntries(relative, Set.of());
         } else if (isLink || Files.isRegularFile(path)) {
             countUnshared(relative);
         } else {
-            dispose(relative);
+            deleteIfPruning(relative);
         }
     }
 
     private void countUnshared(Path relative) {
         if (count++ < NAMED_MAX) {
-            named.add(relative.toString());
+            examples.add(relative.toString());
         }
     }
 
-    private void dispose(Path relative) {
+    private void deleteIfPruning(Path relative) {
         try {
             if (deletesSentAndDiscarded) {
                 RecursiveDelete.delete(files.resolve(relative));

@@ -23,7 +23,7 @@ final class VersionIndex {
     private static final Logger LOG = LoggerFactory.getLogger(VersionIndex.class);
 
     /** Versions that another process adds are found after this time. */
-    private static final long VALID_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long REFRESH_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int FILES_PER_VERSION_MAX = 10_000;
 
@@ -31,14 +31,14 @@ final class VersionIndex {
 
     private record IndexedFile(Path path, long bytes, Optional<String> digest) {}
 
-    private final Supplier<List<Versions>> names;
+    private final Supplier<List<Versions>> versionsOfAllNames;
     private Map<Key, List<IndexedFile>> byVersion = Map.of();
     private Map<String, List<Path>> byDigest = Map.of();
-    private long addedCount = -1;
+    private long addedCountAtBuild = -1;
     private long builtNanos;
 
-    VersionIndex(Supplier<List<Versions>> names) {
-        this.names = names;
+    VersionIndex(Supplier<List<Versions>> versionsOfAllNames) {
+        this.versionsOfAllNames = versionsOfAllNames;
     }
 
     synchronized List<Path> withDigest(String hex) {
@@ -56,12 +56,12 @@ final class VersionIndex {
     }
 
     private void refresh() {
-        long added = Versions.ADDED.get();
-        if (added == addedCount && System.nanoTime() - builtNanos < VALID_NANOS) {
+        long added = Versions.ADDED_COUNT.get();
+        if (added == addedCountAtBuild && System.nanoTime() - builtNanos < REFRESH_INTERVAL_NANOS) {
             return;
         }
         Map<Key, List<IndexedFile>> next = new HashMap<>();
-        for (Versions versions : names.get()) {
+        for (Versions versions : versionsOfAllNames.get()) {
             try {
                 for (StoredVersion version : versions.all()) {
                     Key key = new Key(version.directory(), version.metadata().version());
@@ -79,7 +79,7 @@ final class VersionIndex {
                 .collect(Collectors.groupingBy(
                         file -> file.digest().orElseThrow(),
                         Collectors.mapping(IndexedFile::path, Collectors.toList())));
-        addedCount = added;
+        addedCountAtBuild = added;
         builtNanos = System.nanoTime();
     }
 
@@ -93,7 +93,7 @@ final class VersionIndex {
                 // hard-linked.
                 Optional<String> digest = versions.holdsImages() ? StoredImages.digestOf(entry) : Optional.empty();
                 if (digest.isPresent() || entry.sizeBytes() >= ContentIndex.FILE_BYTES_MIN) {
-                    files.add(new IndexedFile(version.original(entry), entry.sizeBytes(), digest));
+                    files.add(new IndexedFile(version.sentLocation(entry), entry.sizeBytes(), digest));
                 }
             }
         } catch (IOException e) {

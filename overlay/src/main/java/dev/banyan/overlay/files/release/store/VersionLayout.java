@@ -7,7 +7,7 @@ import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
-import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -44,24 +44,24 @@ public final class VersionLayout {
     private static final Pattern NEXT_LINK = Pattern.compile(NEXT + "(\\.\\d+)?");
     private static final String STATE = "banyan-state";
     private static final String DEPLOYMENT = "banyan-deployment";
-    private static final Pattern OTHER_THAN_NEW_STATE =
+    private static final Pattern ANY_BUT_TEMPORARY_STATE_FILE =
             Pattern.compile("(?!" + Pattern.quote(STATE + AtomicFile.TEMPORARY_SUFFIX) + "$).*", Pattern.DOTALL);
 
     private final Path target;
     private final Path visible;
     private final Path hidden;
 
-    /** The part of a {@link History} that belongs to no single version: the last applied stamp, and the good versions' numbers. */
+    /** The part of a {@link VersionHistory} that belongs to no single version: the last applied stamp, and the good versions' numbers. */
     record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
         static final int FORMAT = 1;
-        static final State INITIAL = of(History.EMPTY);
+        static final State INITIAL = of(VersionHistory.EMPTY);
 
         State {
             Objects.requireNonNull(appliedTransfer, "appliedTransfer");
             good = List.copyOf(Objects.requireNonNullElse(good, List.of()));
         }
 
-        static State of(History history) {
+        static State of(VersionHistory history) {
             ReleaseStamp applied = history.applied();
             return new State(FORMAT, applied.millis(), applied.transfer(), history.goodNumbers());
         }
@@ -74,37 +74,37 @@ public final class VersionLayout {
     VersionLayout(Path target) {
         this.target = target;
         this.visible = StoredName.versions(target);
-        this.hidden = StoredName.hiddenVersions(target);
+        this.hidden = StoredName.hiddenVersionsDirectory(target);
     }
 
     /** The names under which directories were received into this directory, including those whose link was removed. */
     public static List<String> names(Path receiveDirectory) throws IOException {
-        return list(receiveDirectory, StoredName::isVersions).stream()
-                .map(StoredName::ofVersions)
+        return list(receiveDirectory, StoredName::isVersionsDirectory).stream()
+                .map(StoredName::nameFromVersionsDirectory)
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private Path home() throws IOException {
+    private Path newVersionsDirectory() throws IOException {
         boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
                 || (isDirectory(visible)
-                        && list(visible, named(OTHER_THAN_NEW_STATE)).isEmpty());
-        return isFree || isMarked(visible) ? visible : hidden;
+                        && list(visible, named(ANY_BUT_TEMPORARY_STATE_FILE)).isEmpty());
+        return isFree || hasStateFile(visible) ? visible : hidden;
     }
 
     private static boolean isDirectory(Path path) {
         return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static boolean isMarked(Path directory) {
+    private static boolean hasStateFile(Path directory) {
         return isDirectory(directory) && Files.exists(directory.resolve(STATE), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** The versions directories that exist and belong to Banyan. */
     private List<Path> directories() {
         List<Path> directories = new ArrayList<>();
-        if (!visible.equals(hidden) && isMarked(visible)) {
+        if (!visible.equals(hidden) && hasStateFile(visible)) {
             directories.add(visible);
         }
         if (isDirectory(hidden)) {
@@ -114,25 +114,25 @@ public final class VersionLayout {
     }
 
     /** Fails if a file that Banyan does not manage occupies the name, or if versions would be written through a link. */
-    void requireName() throws IOException {
-        if (Files.isSymbolicLink(home())) {
-            throw StoreException.refused("cannot receive the directory " + target + ": its version directory " + home()
-                    + " is a symbolic link; remove the link");
+    void requireNameUsable() throws IOException {
+        if (Files.isSymbolicLink(newVersionsDirectory())) {
+            throw StoreException.nameRefused("cannot receive the directory " + target + ": its version directory "
+                    + newVersionsDirectory() + " is a symbolic link; remove the link");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
             String what = isDirectory(target) ? "a directory" : Files.isSymbolicLink(target) ? "a link" : "a file";
-            throw StoreException.refused("cannot receive the directory " + target + ": " + what
+            throw StoreException.nameRefused("cannot receive the directory " + target + ": " + what
                     + " with this name exists and is not managed by Banyan; move or remove it");
         }
     }
 
     /** Creates the directory for new versions if necessary, and returns it. */
-    public Path createHome() throws IOException {
-        Path home = home();
+    public Path createVersionsDirectory() throws IOException {
+        Path home = newVersionsDirectory();
         if (!isDirectory(home)) {
             createOpenToAll(home);
         }
-        if (!isMarked(home)) {
+        if (!hasStateFile(home)) {
             JsonFile.write(home.resolve(STATE), readState());
         }
         return home;
@@ -151,7 +151,7 @@ public final class VersionLayout {
 
     State readState() {
         for (Path directory : directories()) {
-            if (isMarked(directory)) {
+            if (hasStateFile(directory)) {
                 try {
                     return JsonFile.read(directory.resolve(STATE), State.class, State.FORMAT);
                 } catch (IOException e) {
@@ -163,12 +163,12 @@ public final class VersionLayout {
     }
 
     void writeState(State state, FileOpener opener) throws IOException {
-        JsonFile.write(createHome().resolve(STATE), state, opener);
+        JsonFile.write(createVersionsDirectory().resolve(STATE), state, opener);
     }
 
     /** The path of the name's {@code DeploymentFile}. The file need not exist. */
     public Path deploymentFile() throws IOException {
-        return home().resolve(DEPLOYMENT);
+        return newVersionsDirectory().resolve(DEPLOYMENT);
     }
 
     /** The entries of the versions directories whose file names match the pattern. */

@@ -5,7 +5,7 @@ import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
-import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionCopy;
 import dev.banyan.overlay.files.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,12 +85,12 @@ public record VersionMetadata(
         return before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
     }
 
-    public Version asVersion(int number, long lastUseMillis) {
+    public VersionCopy asVersion(int number, long lastUseMillis) {
         ReleaseStamp released = new ReleaseStamp(sentMillis, transfer);
-        return new Version(number, id(), replaced(), released, forAll, keepVersions, lastUseMillis);
+        return new VersionCopy(number, id(), replaced(), released, forAll, keepVersions, lastUseMillis);
     }
 
-    public VersionMetadata with(String contentId, Optional<VersionId> replaced) {
+    public VersionMetadata withIds(String contentId, Optional<VersionId> replaced) {
         return new VersionMetadata(
                 format,
                 version,
@@ -108,7 +108,7 @@ public record VersionMetadata(
     }
 
     /** The metadata after a deployment has activated the version. */
-    public VersionMetadata deployed(int keep, long millis) {
+    public VersionMetadata asDeployed(int keep, long millis) {
         return new VersionMetadata(
                 format,
                 version,

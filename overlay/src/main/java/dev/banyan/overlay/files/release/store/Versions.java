@@ -10,8 +10,8 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
-import dev.banyan.overlay.files.release.core.History;
-import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionCopy;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds, activates and deletes the versions of one directory name in its {@link VersionLayout}, and reads their {@link History}. Only complete
+ * Adds, activates and deletes the versions of one directory name in its {@link VersionLayout}, and reads their {@link VersionHistory}. Only complete
  * versions have a number. Blocking; a caller that changes something after reading the history holds {@link #lock} across both steps.
  */
 public final class Versions {
@@ -50,7 +50,7 @@ public final class Versions {
             Stream.generate(Object::new).limit(64).toList();
 
     /** Counts the versions that the nodes of this JVM have added. */
-    static final AtomicLong ADDED = new AtomicLong();
+    static final AtomicLong ADDED_COUNT = new AtomicLong();
 
     /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
     private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ public final class Versions {
     private static final int REPORTED_MAX = 1024;
 
     private static final String MANIFEST = "table";
-    private static final String ABOUT = "about";
+    private static final String METADATA_FILE = "about";
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
     private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
@@ -99,8 +99,8 @@ public final class Versions {
         return LOCKS.get(Math.floorMod(target.hashCode(), LOCKS.size()));
     }
 
-    public void requireName() throws IOException {
-        layout.requireName();
+    public void requireNameUsable() throws IOException {
+        layout.requireNameUsable();
     }
 
     /** The readable versions, in the order of arrival. */
@@ -112,7 +112,11 @@ public final class Versions {
             } catch (IOException e) {
                 // Another thread may have pruned it since the listing.
                 if (Files.exists(path) && isFirstReport(path)) {
-                    LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
+                    LOG.warn(
+                            "ignoring a version of {}: cannot read {}: {}",
+                            target,
+                            path.resolve(METADATA_FILE),
+                            e.toString());
                 }
             }
         }
@@ -121,7 +125,7 @@ public final class Versions {
     }
 
     static StoredVersion read(Path directory) throws IOException {
-        Path metadata = directory.resolve(ABOUT);
+        Path metadata = directory.resolve(METADATA_FILE);
         Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
         return new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
     }
@@ -143,7 +147,7 @@ public final class Versions {
         List<Path> damaged = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
             try {
-                VersionMetadata.read(path.resolve(ABOUT));
+                VersionMetadata.read(path.resolve(METADATA_FILE));
             } catch (IOException e) {
                 if (JsonFile.isDamage(e)) {
                     damaged.add(path);
@@ -168,15 +172,15 @@ public final class Versions {
                 .findFirst();
     }
 
-    public History history() throws IOException {
+    public VersionHistory history() throws IOException {
         return historyOf(all());
     }
 
-    private History historyOf(List<StoredVersion> all) throws IOException {
-        Optional<Version> current = currentOf(all).map(StoredVersion::asVersion);
+    private VersionHistory historyOf(List<StoredVersion> all) throws IOException {
+        Optional<VersionCopy> current = currentOf(all).map(StoredVersion::asVersion);
         VersionLayout.State state = layout.readState();
         // The state is written after the link, and not at all by older nodes.
-        ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
+        ReleaseStamp released = current.map(VersionCopy::released).orElse(ReleaseStamp.NONE);
         if (!state.applied().isKnown() && isCurrentUnreadable(all)) {
             // The state file and the current version's metadata are lost. Use a stamp after all stored releases, so
             // that none is reapplied.
@@ -186,9 +190,9 @@ public final class Versions {
                     .map(last -> new ReleaseStamp(last.millis() + 1, "unknown"))
                     .orElse(released);
         }
-        return new History(
+        return new VersionHistory(
                 all.stream().map(StoredVersion::asVersion).toList(),
-                current.map(Version::number).orElse(History.NONE),
+                current.map(VersionCopy::number).orElse(VersionHistory.NONE),
                 Collections.max(List.of(state.applied(), released)),
                 state.good());
     }
@@ -202,32 +206,32 @@ public final class Versions {
         return all.stream()
                 .filter(version -> version.number() == number)
                 .findFirst()
-                .orElseThrow(() -> removed(number));
+                .orElseThrow(() -> removedDuringTransfer(number));
     }
 
-    private StoreException removed(int number) {
+    private StoreException removedDuringTransfer(int number) {
         return new StoreException(
                 Kind.IO,
                 "version " + number + " of " + target + " was removed during the transfer; send the directory again");
     }
 
-    /** As {@link History#find}, and protects the version from pruning and eviction for {@link History#GRACE}. */
-    public Optional<StoredVersion> take(VersionId id) throws IOException {
+    /** As {@link VersionHistory#find}, and protects the version from pruning and eviction for {@link VersionHistory#PRUNING_GRACE}. */
+    public Optional<StoredVersion> findAndReserve(VersionId id) throws IOException {
         synchronized (lock()) {
             List<StoredVersion> all = all();
-            Optional<Version> found = historyOf(all).find(id);
+            Optional<VersionCopy> found = historyOf(all).find(id);
             if (found.isEmpty()) {
                 return Optional.empty();
             }
             StoredVersion version = numbered(all, found.get().number());
-            AwaitedVersions.add(version);
+            ReservedVersions.add(version);
             setLastUse(version, Instant.now());
             return Optional.of(version);
         }
     }
 
     /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
-    public void identify(String manifest) throws IOException {
+    public void computeMissingContentIds(String manifest) throws IOException {
         for (StoredVersion version : all()) {
             if (version.metadata().id().equals(new VersionId(manifest, ""))) {
                 try {
@@ -242,7 +246,9 @@ public final class Versions {
     private void setContentId(int number, String content) throws IOException {
         synchronized (lock()) {
             StoredVersion version = get(number);
-            rewrite(version, version.metadata().with(content, version.metadata().replaced()));
+            rewriteMetadata(
+                    version,
+                    version.metadata().withIds(content, version.metadata().replaced()));
             setLastUse(version, version.lastUse());
         }
     }
@@ -263,15 +269,15 @@ public final class Versions {
     public StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
         VersionLayout.openToAll(holder);
         // Also syncs the holder, including its mode and its other entries.
-        JsonFile.write(holder.resolve(ABOUT), metadata, opener);
-        Path home = layout.createHome();
+        JsonFile.write(holder.resolve(METADATA_FILE), metadata, opener);
+        Path home = layout.createVersionsDirectory();
         for (int number = nextNumber(); ; number++) {
             Path directory = home.resolve(Integer.toString(number));
             try {
                 AtomicFile.at(directory, opener).moveFrom(holder);
                 StoredVersion added = new StoredVersion(number, directory, metadata, Instant.now());
-                AwaitedVersions.addArrived(added);
-                ADDED.incrementAndGet();
+                ReservedVersions.addArrived(added);
+                ADDED_COUNT.incrementAndGet();
                 return added;
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
                 LOG.debug("{} was created by another node that shares the receive directory", directory);
@@ -279,8 +285,8 @@ public final class Versions {
         }
     }
 
-    public void rewrite(StoredVersion version, VersionMetadata metadata) throws IOException {
-        JsonFile.write(version.directory().resolve(ABOUT), metadata);
+    public void rewriteMetadata(StoredVersion version, VersionMetadata metadata) throws IOException {
+        JsonFile.write(version.directory().resolve(METADATA_FILE), metadata);
     }
 
     /**
@@ -288,27 +294,27 @@ public final class Versions {
      *
      * @param next the history in which that version is current
      */
-    public void activate(StoredVersion version, History next) throws IOException {
-        requireName();
+    public void activate(StoredVersion version, VersionHistory next) throws IOException {
+        requireNameUsable();
         Path parent = version.directory().getParent();
         if (parent == null || !Files.isDirectory(version.files(), LinkOption.NOFOLLOW_LINKS)) {
-            throw removed(version.number());
+            throw removedDuringTransfer(version.number());
         }
         Optional<StoredVersion> replaced = current();
-        for (Version used : next.versions()) {
+        for (VersionCopy used : next.versions()) {
             if (replaced.isPresent() && used.number() == replaced.get().number()) {
                 setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
             }
         }
         Optional<Path> linked = StoredName.linkedVersion(target);
         if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
-            Files.setLastModifiedTime(linked.get().resolve(ABOUT), FileTime.from(Instant.now()));
+            Files.setLastModifiedTime(linked.get().resolve(METADATA_FILE), FileTime.from(Instant.now()));
         }
         // Nodes that share the receive directory switch to the same release together, each under its own number.
         Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
-        AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
-        AwaitedVersions.remove(version);
+        AtomicFile.at(target, opener).replaceWithLink(receiveDirectory.relativize(version.linkTarget()), link);
+        ReservedVersions.remove(version);
         try {
             save(next);
         } catch (IOException e) {
@@ -317,14 +323,14 @@ public final class Versions {
         }
     }
 
-    private void save(History history) throws IOException {
+    private void save(VersionHistory history) throws IOException {
         layout.writeState(VersionLayout.State.of(history), opener);
     }
 
-    public void hookSucceeded(String id) throws IOException {
+    public void recordHookSuccess(String id) throws IOException {
         synchronized (lock()) {
-            History history = history();
-            History next = history.hookSucceeded(id);
+            VersionHistory history = history();
+            VersionHistory next = history.withHookSuccess(id);
             if (!next.equals(history)) {
                 save(next);
             }
@@ -332,36 +338,37 @@ public final class Versions {
     }
 
     private static void setLastUse(StoredVersion version, Instant time) throws IOException {
-        Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
+        Files.setLastModifiedTime(version.directory().resolve(METADATA_FILE), FileTime.from(time));
     }
 
     /**
-     * Deletes the {@link History#prunable} versions, those with damaged metadata, and the remains of an interrupted
+     * Deletes the {@link VersionHistory#prunableCopies} versions, those with damaged metadata, and the remains of an interrupted
      * deletion.
      *
      * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      * @return false if a version was left because a process uses it
      */
-    public boolean sweep(Instant now, Pins pins, List<String> discarded) throws IOException {
+    public boolean prune(Instant now, Pins pins, List<String> discarded) throws IOException {
         Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
         boolean isDone = true;
         synchronized (lock()) {
             List<StoredVersion> all = all();
             resetFutureUses(all, now);
             if (!isCurrentUnreadable(all)) {
-                for (StoredVersion version : unclaimed(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
-                    if (open.get().uses(version.files())) {
+                for (StoredVersion version :
+                        unprotected(all, historyOf(all).prunableCopies(now.toEpochMilli()), pins)) {
+                    if (open.get().isInUse(version.files())) {
                         isDone = false;
                         continue;
                     }
                     LOG.info(
                             "pruning version {} of {}", version.asVersion().id().shortText(), target);
-                    retire(version.directory());
+                    markForDeletion(version.directory());
                 }
-                retireDamaged(now.minus(History.GRACE));
+                markDamagedForDeletion(now.minus(VersionHistory.PRUNING_GRACE));
             }
         }
-        deleteRemoved(discarded);
+        deleteMarked(discarded);
         synchronized (lock()) {
             layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
         }
@@ -369,7 +376,7 @@ public final class Versions {
     }
 
     static OpenFiles openFiles() {
-        return OpenFiles.containing("/" + StoredName.FILES);
+        return OpenFiles.scanFor("/" + StoredName.FILES);
     }
 
     /**
@@ -377,7 +384,7 @@ public final class Versions {
      * so a clock that was once ahead would otherwise stop all pruning until that time.
      */
     private static void resetFutureUses(List<StoredVersion> all, Instant now) throws IOException {
-        if (all.stream().noneMatch(version -> version.lastUse().isAfter(now.plus(History.GRACE)))) {
+        if (all.stream().noneMatch(version -> version.lastUse().isAfter(now.plus(VersionHistory.PRUNING_GRACE)))) {
             return;
         }
         List<StoredVersion> future = all.stream()
@@ -395,32 +402,34 @@ public final class Versions {
                 && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
     }
 
-    private void retireDamaged(Instant usedBefore) throws IOException {
+    private void markDamagedForDeletion(Instant usedBefore) throws IOException {
         for (Path version : damaged()) {
-            if (Files.getLastModifiedTime(version.resolve(ABOUT)).toInstant().isBefore(usedBefore)) {
+            if (Files.getLastModifiedTime(version.resolve(METADATA_FILE))
+                    .toInstant()
+                    .isBefore(usedBefore)) {
                 LOG.info("pruning the damaged version {}", version);
-                retire(version);
+                markForDeletion(version);
             }
         }
     }
 
-    /** The {@link History#surplus} versions that can be deleted before their {@link History#GRACE} is over. */
+    /** The {@link VersionHistory#surplusCopies} versions that can be deleted before their {@link VersionHistory#PRUNING_GRACE} is over. */
     List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> open) throws IOException {
         List<StoredVersion> all = all();
         if (isCurrentUnreadable(all)) {
             return List.of();
         }
-        History history = historyOf(all);
+        VersionHistory history = historyOf(all);
         // A successful hook has moved the application to the current version, and no application runs from an image.
-        boolean isVacated = holdsImages()
+        boolean areOldVersionsUnused = holdsImages()
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
-        return unclaimed(all, history.surplus(), pins).stream()
+        return unprotected(all, history.surplusCopies(), pins).stream()
                 .filter(version ->
-                        !AwaitedVersions.contains(version) && !open.get().uses(version.files()))
-                .filter(version -> isVacated
+                        !ReservedVersions.contains(version) && !open.get().isInUse(version.files()))
+                .filter(version -> areOldVersionsUnused
                         || open.get().isComplete()
-                        || version.lastUse().plus(History.GRACE).isBefore(now))
+                        || version.lastUse().plus(VersionHistory.PRUNING_GRACE).isBefore(now))
                 .toList();
     }
 
@@ -431,9 +440,9 @@ public final class Versions {
                 return false;
             }
             LOG.info("evicting version {} of {}", version.asVersion().id().shortText(), target);
-            retire(version.directory());
+            markForDeletion(version.directory());
         }
-        deleteRemoved(pruning.discarded());
+        deleteMarked(pruning.discarded());
         Path retired = version.directory().resolveSibling(version.number() + REMOVED);
         if (Files.exists(version.directory()) || Files.exists(retired)) {
             throw new IOException("files remain; the node's log has the cause");
@@ -443,28 +452,28 @@ public final class Versions {
 
     /** Whether the name is an image repository. Its blobs may be hard links to cache entries, whose times differ from those in the manifest. */
     public boolean holdsImages() {
-        return StoredImages.isName(String.valueOf(target.getFileName()));
+        return StoredImages.isRepositoryName(String.valueOf(target.getFileName()));
     }
 
     /** The candidates that are not pinned, and have not just arrived. */
-    private List<StoredVersion> unclaimed(List<StoredVersion> all, List<Version> candidates, Pins pins)
+    private List<StoredVersion> unprotected(List<StoredVersion> all, List<VersionCopy> candidates, Pins pins)
             throws IOException {
         List<StoredVersion> unclaimed = new ArrayList<>();
-        for (Version candidate : candidates) {
+        for (VersionCopy candidate : candidates) {
             unclaimed.add(numbered(all, candidate.number()));
         }
-        for (VersionId id : pins.of(layout)) {
+        for (VersionId id : pins.pinnedVersions(layout)) {
             bestOf(all, id).ifPresent(pinned -> {
-                AwaitedVersions.remove(pinned);
+                ReservedVersions.remove(pinned);
                 unclaimed.removeIf(version -> version.number() == pinned.number());
             });
         }
-        unclaimed.removeIf(AwaitedVersions::hasArrived);
+        unclaimed.removeIf(ReservedVersions::hasArrived);
         return unclaimed;
     }
 
     /** Chooses among the stored copies of a version, preferring one that is not known to be modified, then the current, then the newest. */
-    public Optional<StoredVersion> best(VersionId id) throws IOException {
+    public Optional<StoredVersion> bestCopy(VersionId id) throws IOException {
         return bestOf(all(), id);
     }
 
@@ -487,15 +496,15 @@ public final class Versions {
                 AtomicFile.at(target, opener).delete();
             }
             for (StoredVersion version : all()) {
-                retire(version.directory());
+                markForDeletion(version.directory());
             }
-            retireDamaged(Instant.MAX);
+            markDamagedForDeletion(Instant.MAX);
         }
-        sweep(Instant.EPOCH, Pins.NONE, discarded);
+        prune(Instant.EPOCH, Pins.NONE, discarded);
     }
 
     /** Marks a version for deletion, unless it has {@link LateWrites} that cannot be saved. */
-    private void retire(Path version) throws IOException {
+    private void markForDeletion(Path version) throws IOException {
         if (!new LateWrites(version, new SharedStorage(target, opener)).save()) {
             return;
         }
@@ -504,7 +513,7 @@ public final class Versions {
                 .moveFrom(version);
     }
 
-    private void deleteRemoved(List<String> discarded) throws IOException {
+    private void deleteMarked(List<String> discarded) throws IOException {
         synchronized (DELETION_LOCKS.get(Math.floorMod(target.hashCode(), DELETION_LOCKS.size()))) {
             for (Path path : layout.entries(REMOVED_NUMBER)) {
                 try {

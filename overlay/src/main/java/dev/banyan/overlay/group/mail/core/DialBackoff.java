@@ -30,7 +30,7 @@ final class DialBackoff {
         return failure == null || nowNanos >= failure.untilNanos() || incarnation > failure.incarnation();
     }
 
-    void failed(long nowNanos, Route route, long incarnation) {
+    void dialFailed(long nowNanos, Route route, long incarnation) {
         Failure before = failures.remove(route);
         long wait = BACKOFF.nextNanos(before == null ? 0 : before.waitNanos());
         long newest = before == null ? incarnation : Math.max(incarnation, before.incarnation());
@@ -40,7 +40,7 @@ final class DialBackoff {
         }
     }
 
-    void reached(Route route) {
+    void reset(Route route) {
         failures.remove(route);
     }
 }

@@ -57,7 +57,7 @@ public final class MailPool<M> {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A link that has received this many messages is in regular use, and is evicted after those that served a single exchange. */
-    private static final int REGULAR_MESSAGES = 8;
+    private static final int REGULAR_USE_MESSAGES = 8;
 
     /** A link that was used within this time is not evicted, because a response may be on its way. */
     private static final long IN_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -80,14 +80,14 @@ public final class MailPool<M> {
 
         boolean open;
         int received;
-        long usedNanos;
-        long receivedNanos;
+        long lastUsedNanos;
+        long lastReceivedNanos;
 
         Slot(long nowNanos, Route route, String address, @Nullable NodeId peer) {
             this.route = route;
             this.address = address;
             this.peer = peer;
-            this.usedNanos = nowNanos;
+            this.lastUsedNanos = nowNanos;
         }
     }
 
@@ -98,13 +98,13 @@ public final class MailPool<M> {
     /** Links that have a socket. */
     private final Map<Integer, Slot> slots = new LinkedHashMap<>();
 
-    private final ArrayDeque<Slot> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Slot> waitingToDial = new ArrayDeque<>();
 
     /** The link used for sending to each peer. Using only one keeps the messages in order. */
     private final Map<Route, Slot> routes = new LinkedHashMap<>();
 
     private int lastNumber;
-    private long sweepNanos = TreeProtocol.NEVER;
+    private long nextIdleCheckNanos = TreeProtocol.NEVER;
     private long retryNanos = TreeProtocol.NEVER;
 
     /** @param limit maximum number of links, including those being dialled; at least 1 */
@@ -122,34 +122,34 @@ public final class MailPool<M> {
     public void send(long nowNanos, NodeId to, Supplier<Optional<String>> address, M message) {
         Route route = Route.to(to);
         if (!routes.containsKey(route) && backoff.allows(nowNanos, route, to.incarnation())) {
-            address.get().ifPresent(known -> request(new Slot(nowNanos, route, known, to)));
+            address.get().ifPresent(known -> enqueueDial(new Slot(nowNanos, route, known, to)));
         }
-        deliver(nowNanos, route, message);
+        writeOrQueue(nowNanos, route, message);
     }
 
     /** Sends a message to whichever node listens at a link address, or drops it. The caller is responsible for back-off. */
     public void send(long nowNanos, String address, M message) {
         Route route = Route.to(address);
         if (!routes.containsKey(route)) {
-            request(new Slot(nowNanos, route, address, null));
+            enqueueDial(new Slot(nowNanos, route, address, null));
         }
-        deliver(nowNanos, route, message);
+        writeOrQueue(nowNanos, route, message);
     }
 
-    private void request(Slot slot) {
-        if (waiting.size() < WAITING_PEERS_MAX) {
-            waiting.add(slot);
+    private void enqueueDial(Slot slot) {
+        if (waitingToDial.size() < WAITING_PEERS_MAX) {
+            waitingToDial.add(slot);
             routes.put(slot.route, slot);
         }
     }
 
-    private void deliver(long nowNanos, Route route, M message) {
+    private void writeOrQueue(long nowNanos, Route route, M message) {
         Slot slot = routes.get(route);
         if (slot == null) {
             return;
         }
         if (slot.open) {
-            slot.usedNanos = nowNanos;
+            slot.lastUsedNanos = nowNanos;
             actions.write(slot.number, message);
             return;
         }
@@ -161,25 +161,26 @@ public final class MailPool<M> {
     }
 
     private void startDials(long nowNanos) {
-        while (!waiting.isEmpty()) {
-            Slot next = waiting.element();
-            if (nowNanos - next.usedNanos > WAIT_MAX_NANOS) {
-                forget(waiting.remove());
+        while (!waitingToDial.isEmpty()) {
+            Slot next = waitingToDial.element();
+            if (nowNanos - next.lastUsedNanos > WAIT_MAX_NANOS) {
+                forget(waitingToDial.remove());
             } else if (recentDials(nowNanos) < DIALS_MAX && makeRoom(nowNanos, limit, IN_USE_NANOS)) {
-                waiting.remove();
-                next.usedNanos = nowNanos;
+                waitingToDial.remove();
+                next.lastUsedNanos = nowNanos;
                 slots.put(next.number, next);
                 actions.dial(next.number, next.address, Optional.ofNullable(next.peer));
             } else {
                 break;
             }
         }
-        retryNanos = waiting.isEmpty() ? TreeProtocol.NEVER : nowNanos + RETRY_NANOS;
+        retryNanos = waitingToDial.isEmpty() ? TreeProtocol.NEVER : nowNanos + RETRY_NANOS;
     }
 
     private long recentDials(long nowNanos) {
         return slots.values().stream()
-                .filter(slot -> !slot.open && !slot.address.isEmpty() && nowNanos - slot.usedNanos < SLOW_DIAL_NANOS)
+                .filter(slot ->
+                        !slot.open && !slot.address.isEmpty() && nowNanos - slot.lastUsedNanos < SLOW_DIAL_NANOS)
                 .count();
     }
 
@@ -188,7 +189,8 @@ public final class MailPool<M> {
         while (slots.size() >= size) {
             Slot victim = null;
             for (Slot slot : slots.values()) {
-                boolean unused = nowNanos - slot.usedNanos >= (isRegular(slot) ? regularInUseNanos : IN_USE_NANOS);
+                boolean unused =
+                        nowNanos - slot.lastUsedNanos >= (isInRegularUse(slot) ? regularInUseNanos : IN_USE_NANOS);
                 if (slot.open && unused && (victim == null || isLessUseful(slot, victim))) {
                     victim = slot;
                 }
@@ -201,12 +203,14 @@ public final class MailPool<M> {
         return true;
     }
 
-    private boolean isRegular(Slot slot) {
-        return slot.received >= REGULAR_MESSAGES;
+    private boolean isInRegularUse(Slot slot) {
+        return slot.received >= REGULAR_USE_MESSAGES;
     }
 
     private boolean isLessUseful(Slot one, Slot other) {
-        return isRegular(one) == isRegular(other) ? one.usedNanos < other.usedNanos : isRegular(other);
+        return isInRegularUse(one) == isInRegularUse(other)
+                ? one.lastUsedNanos < other.lastUsedNanos
+                : isInRegularUse(other);
     }
 
     /**
@@ -216,7 +220,7 @@ public final class MailPool<M> {
      */
     public OptionalInt offered(long nowNanos, NodeId peer) {
         Slot former = routes.get(Route.to(peer));
-        if (former != null && former.open && isEarlier(former.peer, peer)) {
+        if (former != null && former.open && isEarlierIncarnation(former.peer, peer)) {
             close(former, "the peer has restarted");
         }
         if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), IN_REGULAR_USE_NANOS)) {
@@ -227,7 +231,7 @@ public final class MailPool<M> {
         return OptionalInt.of(slot.number);
     }
 
-    private static boolean isEarlier(@Nullable NodeId known, NodeId peer) {
+    private static boolean isEarlierIncarnation(@Nullable NodeId known, NodeId peer) {
         return known != null && known.incarnation() < peer.incarnation();
     }
 
@@ -239,28 +243,28 @@ public final class MailPool<M> {
         }
         slot.open = true;
         slot.peer = peer;
-        slot.usedNanos = nowNanos;
-        slot.receivedNanos = nowNanos;
-        sweepNanos = Math.min(sweepNanos, nowNanos + IDLE_NANOS);
-        backoff.reached(Route.to(peer));
-        drain(slot, slot);
-        adopt(slot, Route.to(peer));
+        slot.lastUsedNanos = nowNanos;
+        slot.lastReceivedNanos = nowNanos;
+        nextIdleCheckNanos = Math.min(nextIdleCheckNanos, nowNanos + IDLE_NANOS);
+        backoff.reset(Route.to(peer));
+        writeQueued(slot, slot);
+        preferAsRoute(slot, Route.to(peer));
         startDials(nowNanos);
     }
 
     /** Makes an open link the route to its peer, unless the peer has an open route. Messages that wait for a dial to the peer move to this link. */
-    private void adopt(Slot slot, Route route) {
+    private void preferAsRoute(Slot slot, Route route) {
         Slot current = routes.get(route);
         if (current == null || !current.open) {
             routes.put(route, slot);
             if (current != null) {
-                waiting.remove(current);
-                drain(current, slot);
+                waitingToDial.remove(current);
+                writeQueued(current, slot);
             }
         }
     }
 
-    private void drain(Slot from, Slot to) {
+    private void writeQueued(Slot from, Slot to) {
         from.queued.forEach(message -> actions.write(to.number, message));
         from.queued.clear();
     }
@@ -269,9 +273,9 @@ public final class MailPool<M> {
     public void received(long nowNanos, int link) {
         Slot slot = slots.get(link);
         if (slot != null && slot.peer != null) {
-            slot.received = Math.min(REGULAR_MESSAGES, slot.received + 1);
-            slot.usedNanos = nowNanos;
-            slot.receivedNanos = nowNanos;
+            slot.received = Math.min(REGULAR_USE_MESSAGES, slot.received + 1);
+            slot.lastUsedNanos = nowNanos;
+            slot.lastReceivedNanos = nowNanos;
             // Route over this link if the previous route has closed, or if the peer dialled both links and may have
             // abandoned the other.
             Route route = Route.to(slot.peer);
@@ -279,7 +283,7 @@ public final class MailPool<M> {
             if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {
                 routes.remove(route);
             }
-            adopt(slot, route);
+            preferAsRoute(slot, route);
         }
     }
 
@@ -290,7 +294,7 @@ public final class MailPool<M> {
             return;
         }
         if (!slot.open && !slot.address.isEmpty() && slot.peer != null) {
-            backoff.failed(nowNanos, slot.route, slot.peer.incarnation());
+            backoff.dialFailed(nowNanos, slot.route, slot.peer.incarnation());
         }
         forget(slot);
         startDials(nowNanos);
@@ -311,18 +315,18 @@ public final class MailPool<M> {
 
     /** Returns the time at which the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        return Math.min(sweepNanos, retryNanos);
+        return Math.min(nextIdleCheckNanos, retryNanos);
     }
 
     /** Closes idle links, and starts the dials that can start now. */
     public void tick(long nowNanos) {
-        if (nowNanos >= sweepNanos) {
-            sweepNanos = TreeProtocol.NEVER;
+        if (nowNanos >= nextIdleCheckNanos) {
+            nextIdleCheckNanos = TreeProtocol.NEVER;
             for (Slot slot : List.copyOf(slots.values())) {
-                if (slot.open && nowNanos - slot.receivedNanos >= IDLE_NANOS) {
+                if (slot.open && nowNanos - slot.lastReceivedNanos >= IDLE_NANOS) {
                     close(slot, "idle");
                 } else if (slot.open) {
-                    sweepNanos = Math.min(sweepNanos, slot.receivedNanos + IDLE_NANOS);
+                    nextIdleCheckNanos = Math.min(nextIdleCheckNanos, slot.lastReceivedNanos + IDLE_NANOS);
                 }
             }
         }

@@ -21,7 +21,7 @@ public record ClusterPeer(
         boolean older,
         String version,
         boolean outdated) {
-    boolean down() {
+    boolean hasStatusDown() {
         return status.equals("Down");
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * one in a fixed order of time slots, their turns. Warns the operator while it waits. {@link MembershipCore} states the rules.
  */
 final class ClusterSearch {
-    private static final int DIAGNOSED_AT_ONCE = 4;
+    private static final int DIAGNOSES_MAX = 4;
 
     /** How long a node searches before it diagnoses the first candidates. */
     private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(3);
@@ -37,11 +37,11 @@ final class ClusterSearch {
     private static final int INCOMPATIBLE_MAX = 100;
 
     /** The maximum number of seeds whose ports are checked before a cluster is founded. */
-    private static final int CHECKED_MAX = 16;
+    private static final int PORT_CHECKS_MAX = 16;
 
     private final NodeId self;
     private final MembershipSettings settings;
-    private final Duration firstTurn;
+    private final Duration firstSeedWait;
     private final JoinAddresses joinAddresses;
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
@@ -55,7 +55,7 @@ final class ClusterSearch {
     /** The candidates that have responded that they are in no cluster. */
     private final Set<String> clusterless = new TreeSet<>();
     /** When each seed whose turn precedes this node's was first seen searching. */
-    private final TreeMap<String, Long> yieldedSince = new TreeMap<>();
+    private final TreeMap<String, Long> deferringSince = new TreeMap<>();
 
     /** The addresses at which the cluster may be, the most likely first. */
     private List<String> candidates = List.of();
@@ -66,31 +66,31 @@ final class ClusterSearch {
     private boolean cutOff;
     private boolean founded;
     private boolean targetTimedOut;
-    private boolean foundingHeld;
-    private long sinceNanos;
+    private boolean foundingPostponed;
+    private long searchStartNanos;
     private long turnsBeganNanos;
     private long diagnosedNanos;
     private long warnedNanos;
     private long warningIntervalNanos;
-    private @Nullable Long answeredNanos;
-    private @Nullable Long joinedNanos;
+    private @Nullable Long memberRespondedNanos;
+    private @Nullable Long joinRequestedNanos;
     private @Nullable String quarantined;
     private long quarantinedNanos;
 
     /**
-     * @param firstTurn how long the first seed waits for a response before it founds the cluster
+     * @param firstSeedWait how long the first seed waits for a response before it founds the cluster
      * @param roots a live view of the root of each group; the root of the first group founds the cluster after a downing
      */
     ClusterSearch(
             NodeId self,
             MembershipSettings settings,
-            Duration firstTurn,
+            Duration firstSeedWait,
             JoinAddresses joinAddresses,
             SortedMap<String, NodeId> roots,
             Effects<MembershipEffect> effects) {
         this.self = self;
         this.settings = settings;
-        this.firstTurn = firstTurn;
+        this.firstSeedWait = firstSeedWait;
         this.joinAddresses = joinAddresses;
         this.roots = roots;
         this.effects = effects;
@@ -103,29 +103,29 @@ final class ClusterSearch {
     void begin(long nowNanos) {
         founded = false;
         targetTimedOut = false;
-        answeredNanos = null;
-        joinedNanos = null;
+        memberRespondedNanos = null;
+        joinRequestedNanos = null;
         quarantined = null;
         clusterless.clear();
-        yieldedSince.clear();
+        deferringSince.clear();
         obstacles.clear();
-        foundingHeld = false;
-        founding.begin();
-        sinceNanos = nowNanos;
+        foundingPostponed = false;
+        founding.reset();
+        searchStartNanos = nowNanos;
         turnsBeganNanos = nowNanos;
         warnedNanos = nowNanos;
         warningIntervalNanos = settings.warningInterval().toNanos();
         diagnosedNanos = nowNanos
                 + FIRST_DIAGNOSIS.toNanos()
                 - settings.warningInterval().toNanos();
-        probes.begin(nowNanos);
-        listCandidates();
+        probes.reset(nowNanos);
+        refreshCandidates();
         if (candidates.isEmpty()) {
-            found();
+            foundCluster();
         } else {
             probes.probe(nowNanos, candidates);
-            if (!wasMember && isOutOfReachOf(candidates)) {
-                warn("is looking for its cluster at " + abbreviated(candidates) + ", but " + outOfReach());
+            if (!wasMember && isUnreachableFrom(candidates)) {
+                warn("is looking for its cluster at " + abbreviated(candidates) + ", but " + loopbackAdvice());
             }
         }
     }
@@ -170,11 +170,11 @@ final class ClusterSearch {
      * @param searching whether this node is searching for one
      * @param isResponse false for a probe, which may have been queued before its sender founded a cluster
      */
-    void met(long nowNanos, String address, boolean inCluster, boolean searching, boolean isResponse) {
+    void probeExchanged(long nowNanos, String address, boolean inCluster, boolean searching, boolean isResponse) {
         incompatible.remove(address);
         probes.answered(nowNanos, address);
         if (inCluster) {
-            answeredNanos = nowNanos;
+            memberRespondedNanos = nowNanos;
             clusterless.remove(address);
             if (searching) {
                 joinAt(nowNanos, address);
@@ -183,7 +183,7 @@ final class ClusterSearch {
             if (isResponse) {
                 clusterless.add(address);
             }
-            yieldTo(nowNanos, address);
+            deferToEarlierSeed(nowNanos, address);
         }
     }
 
@@ -191,10 +191,10 @@ final class ClusterSearch {
      * Restarts this node's wait before founding if an earlier seed is also searching, because that seed will found the cluster. Stops doing
      * so after a staggered time, because the other node may have a different list of seeds and be waiting for this node.
      */
-    private void yieldTo(long nowNanos, String address) {
+    private void deferToEarlierSeed(long nowNanos, String address) {
         if (!wasMember && joinAddresses.isEarlierSeed(address)) {
-            long since = yieldedSince.computeIfAbsent(address, seed -> nowNanos);
-            if (nowNanos - since < settings.foundAfter().toNanos() + staggered(self, settings.foundAfter())) {
+            long since = deferringSince.computeIfAbsent(address, seed -> nowNanos);
+            if (nowNanos - since < settings.foundAfter().toNanos() + staggerNanos(self, settings.foundAfter())) {
                 turnsBeganNanos = nowNanos;
             }
         }
@@ -203,17 +203,17 @@ final class ClusterSearch {
     /** Until the target times out, a node joins only at its target, because members of the cluster that it has left respond too. */
     private void joinAt(long nowNanos, String address) {
         boolean wanted = target == null || targetTimedOut || address.equals(target);
-        boolean due = joinedNanos == null || nowNanos - joinedNanos >= JOIN_TIMEOUT.toNanos();
+        boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
         if (!founded && wanted && due && candidateSet.contains(address)) {
-            joinedNanos = nowNanos;
+            joinRequestedNanos = nowNanos;
             effects.add(new MembershipEffect.Join(address));
         }
     }
 
     /** See {@link MembershipCore#portChecked}. */
     void portChecked(long nowNanos, String address, PortState state) {
-        probes.checked(nowNanos, address, state == PortState.OPEN);
-        if (founding.checked(nowNanos, address, state)) {
+        probes.portChecked(nowNanos, address, state == PortState.OPEN);
+        if (founding.portChecked(nowNanos, address, state)) {
             foundIfDue(nowNanos);
         }
     }
@@ -227,11 +227,11 @@ final class ClusterSearch {
     }
 
     /** Returns the quarantined address that keeps this node out of its cluster, once other addresses have had time to admit it. */
-    Optional<String> blockedAt(long nowNanos) {
+    Optional<String> blockingQuarantinedAddress(long nowNanos) {
         return Optional.ofNullable(quarantined)
                 .filter(address ->
                         nowNanos - quarantinedNanos >= settings.probeInterval().toNanos())
-                .filter(address -> !founded && !isAnswered(nowNanos));
+                .filter(address -> !founded && !hasRecentMemberResponse(nowNanos));
     }
 
     /** See {@link MembershipCore#incompatible}. */
@@ -254,9 +254,9 @@ final class ClusterSearch {
     void tick(long nowNanos) {
         if (wasMember) {
             // The roots may have changed.
-            listCandidates();
+            refreshCandidates();
         }
-        long waited = nowNanos - sinceNanos;
+        long waited = nowNanos - searchStartNanos;
         if (target != null && !targetTimedOut && waited >= settings.foundAfter().toNanos()) {
             targetTimedOut = true;
         } else {
@@ -267,32 +267,32 @@ final class ClusterSearch {
             probes.probe(nowNanos, candidates);
         }
         // A member that responds is compatible and will admit this node, so no diagnosis is needed in that case.
-        if (nowNanos - diagnosedNanos >= settings.warningInterval().toNanos() && !isAnswered(nowNanos)) {
+        if (nowNanos - diagnosedNanos >= settings.warningInterval().toNanos() && !hasRecentMemberResponse(nowNanos)) {
             diagnosedNanos = nowNanos;
             effects.add(new MembershipEffect.Diagnose(
-                    candidates.stream().limit(DIAGNOSED_AT_ONCE).toList()));
+                    candidates.stream().limit(DIAGNOSES_MAX).toList()));
         }
         if (nowNanos - warnedNanos >= warningIntervalNanos) {
             warnedNanos = nowNanos;
             warningIntervalNanos = WarningBackoff.nextIntervalNanos(warningIntervalNanos);
-            warn(waitsFor(nowNanos));
+            warn(describeWait(nowNanos));
         }
     }
 
     private void foundIfDue(long nowNanos) {
-        if (founded || nowNanos - turnsBeganNanos < foundsAfter() || isAnswered(nowNanos)) {
+        if (founded || nowNanos - turnsBeganNanos < foundingDelayNanos() || hasRecentMemberResponse(nowNanos)) {
             return;
         }
         // If this node was a member, it has kept its address and responses reach it, so no ports need to be checked.
-        FoundingCheck.Verdict verdict = founding.judge(nowNanos, wasMember ? List.of() : silentSeeds());
+        FoundingCheck.Verdict verdict = founding.decide(nowNanos, wasMember ? List.of() : silentSeeds());
         if (verdict == FoundingCheck.Verdict.HOLD) {
-            foundingHeld = true;
-        } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingHeld) {
+            foundingPostponed = true;
+        } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingPostponed) {
             // Other seeds may have waited for the same event, so all take turns again.
-            foundingHeld = false;
+            foundingPostponed = false;
             turnsBeganNanos = nowNanos;
         } else if (verdict == FoundingCheck.Verdict.CLEAR) {
-            found();
+            foundCluster();
         }
     }
 
@@ -301,30 +301,31 @@ final class ClusterSearch {
      * the majority, which suggests that this node is the misconfigured one.
      */
     private List<String> silentSeeds() {
-        boolean outvoted = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSED_AT_ONCE) + 1;
+        boolean outvoted = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSES_MAX) + 1;
         return candidates.stream()
                 .limit(Math.min(
-                        CHECKED_MAX,
-                        Math.max(DIAGNOSED_AT_ONCE, joinAddresses.seeds().size())))
+                        PORT_CHECKS_MAX,
+                        Math.max(DIAGNOSES_MAX, joinAddresses.seeds().size())))
                 .filter(address -> !clusterless.contains(address) && !incompatible.containsKey(address))
                 .filter(address -> outvoted || !obstacles.containsKey(address))
                 .toList();
     }
 
-    private void found() {
+    private void foundCluster() {
         if (!founded) {
             founded = true;
-            effects.add(new MembershipEffect.Found());
+            effects.add(new MembershipEffect.FoundCluster());
         }
     }
 
     /** Whether a member has responded recently. That member may delay the join until this node's previous incarnation is removed. */
-    private boolean isAnswered(long nowNanos) {
-        return answeredNanos != null
-                && nowNanos - answeredNanos <= 2 * settings.probeInterval().toNanos();
+    private boolean hasRecentMemberResponse(long nowNanos) {
+        return memberRespondedNanos != null
+                && nowNanos - memberRespondedNanos
+                        <= 2 * settings.probeInterval().toNanos();
     }
 
-    private void listCandidates() {
+    private void refreshCandidates() {
         Set<String> all = new LinkedHashSet<>();
         if (target != null) {
             all.add(target);
@@ -336,17 +337,17 @@ final class ClusterSearch {
     }
 
     /** How long this node waits before it founds a cluster; {@code Long.MAX_VALUE} if it never does. */
-    private long foundsAfter() {
+    private long foundingDelayNanos() {
         long foundAfterNanos = settings.foundAfter().toNanos();
         long turnNanos = foundAfterNanos / 3;
-        if (!wasMember && joinAddresses.isFirst()) {
+        if (!wasMember && joinAddresses.isFirstSeed()) {
             // The first seed need not wait if all others are in no cluster, or are incompatible.
             return candidates.stream()
                             .allMatch(address -> clusterless.contains(address) || incompatible.containsKey(address))
                     ? 0
-                    : firstTurn.toNanos();
+                    : firstSeedWait.toNanos();
         }
-        long staggered = staggered(self, settings.foundAfter());
+        long staggered = staggerNanos(self, settings.foundAfter());
         if (!wasMember) {
             int turn = joinAddresses.turn().orElse(0);
             return turn == 0
@@ -365,7 +366,7 @@ final class ClusterSearch {
     }
 
     /** A fraction of the duration that depends on the node's name, so that nodes do not all act at once. */
-    static long staggered(NodeId self, Duration within) {
+    static long staggerNanos(NodeId self, Duration within) {
         int parts = 64;
         return within.toNanos() * Math.floorMod(self.name().hashCode(), parts) / parts;
     }
@@ -377,22 +378,23 @@ final class ClusterSearch {
     }
 
     /** Describes the search, as the rest of a sentence that starts with the node's name. */
-    String waitsFor(long nowNanos) {
-        return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
+    String describeWait(long nowNanos) {
+        return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - searchStartNanos)
+                + " s: none of "
                 + abbreviated(candidates) + " has admitted it; still trying"
                 + describeObstacles().map(known -> ". " + known).orElse("")
-                + (isOutOfReachOf(candidates) ? ", but " + outOfReach() : "")
-                + unresponsive(nowNanos)
+                + (isUnreachableFrom(candidates) ? ", but " + loopbackAdvice() : "")
+                + describeSilentOpenSeeds(nowNanos)
                 + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
                 + " advertises, and that both nodes have certificates from the same CA or both have none"
                 + " (banyan.security)";
     }
 
-    private String unresponsive(long nowNanos) {
+    private String describeSilentOpenSeeds(long nowNanos) {
         List<String> open = silentSeeds().stream()
                 .filter(seed -> founding.isOpen(seed) && !obstacles.containsKey(seed))
                 .toList();
-        return open.isEmpty() || isAnswered(nowNanos)
+        return open.isEmpty() || hasRecentMemberResponse(nowNanos)
                 ? ""
                 : ". It founds no cluster yet, because connections to " + abbreviated(open)
                         + " succeed; responses must be able to reach " + self.address()
@@ -426,11 +428,11 @@ final class ClusterSearch {
         return address.startsWith("127.") || address.startsWith("[::1]:") || address.startsWith("localhost:");
     }
 
-    private boolean isOutOfReachOf(List<String> peers) {
+    private boolean isUnreachableFrom(List<String> peers) {
         return isLoopback(self.address()) && !peers.stream().allMatch(ClusterSearch::isLoopback);
     }
 
-    private String outOfReach() {
+    private String loopbackAdvice() {
         return "it advertises " + self.address()
                 + ", which is reachable only from this machine: set banyan.control.host and banyan.link.host"
                 + " to an address that other nodes can reach";

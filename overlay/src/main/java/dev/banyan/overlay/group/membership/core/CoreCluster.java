@@ -26,17 +26,17 @@ public interface CoreCluster {
     }
 
     /** Whether the node at this control address is a member that runs a release which this node refuses. */
-    default boolean refuses(String controlAddress) {
+    default boolean isOutdatedMember(String controlAddress) {
         return false;
     }
 
     /** Returns why edge nodes cannot be admitted yet, as a message for their operator; empty if they can. */
-    Optional<String> edgeObstacle();
+    Optional<String> edgeRefusalReason();
 
     /**
      * Admits an edge node if possible; {@link #hasEdges} is true from then on.
      *
-     * @return the {@link #edgeObstacle}, if any
+     * @return the {@link #edgeRefusalReason}, if any
      */
     Optional<String> admitEdge();
 }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 public final class CoreDirectory {
     /** Beyond this many core nodes, operators are advised to run the others as edge nodes. */
-    public static final int ADVISED_MAX = 20;
+    public static final int RECOMMENDED_CORE_NODES_MAX = 20;
 
     /** The number of hubs, and the maximum number of members that are probed at once. */
     private static final int HUBS = 8;
@@ -33,7 +33,7 @@ public final class CoreDirectory {
     /** The addresses of the members that this node refuses. */
     private List<String> outdated = List.of();
 
-    private int turn;
+    private int probeCursor;
 
     /**
      * @param epoch the epoch that the node has saved; see {@link CoreGreeting#edgeEpoch}
@@ -47,12 +47,12 @@ public final class CoreDirectory {
     }
 
     /** The advice for a cluster of this many core nodes; empty if it is small enough. */
-    public static Optional<String> advice(int coreNodes) {
-        return coreNodes <= ADVISED_MAX
+    public static Optional<String> sizeAdvice(int coreNodes) {
+        return coreNodes <= RECOMMENDED_CORE_NODES_MAX
                 ? Optional.empty()
-                : Optional.of(
-                        "the cluster has " + coreNodes + " core nodes, which all connect to each other; beyond about "
-                                + ADVISED_MAX + ", keep 3 to 7 and run the others as edge nodes (banyan.role = edge)");
+                : Optional.of("the cluster has " + coreNodes
+                        + " core nodes, which all connect to each other; beyond about " + RECOMMENDED_CORE_NODES_MAX
+                        + ", keep 3 to 7 and run the others as edge nodes (banyan.role = edge)");
     }
 
     /** See {@link CoreGreeting#edgeEpoch}. */
@@ -64,8 +64,8 @@ public final class CoreDirectory {
         return epoch % 2 == 1;
     }
 
-    /** See {@link CoreCluster#refuses}. */
-    public boolean refuses(String controlAddress) {
+    /** See {@link CoreCluster#isOutdatedMember}. */
+    public boolean isOutdatedMember(String controlAddress) {
         return outdated.contains(controlAddress);
     }
 
@@ -90,15 +90,15 @@ public final class CoreDirectory {
     // ---- the cluster
 
     /** A new ActorSystem has started, and is in no cluster yet. */
-    public void started() {
+    public void systemStarted() {
         member = false;
         peers = List.of();
         outdated = List.of();
         greetings.clear();
     }
 
-    /** The cluster has changed; see {@link MembershipCore#changed}. */
-    public void changed(boolean isMember, List<ClusterPeer> others) {
+    /** The cluster has changed; see {@link MembershipCore#clusterChanged}. */
+    public void clusterChanged(boolean isMember, List<ClusterPeer> others) {
         member = isMember;
         peers = others.stream()
                 .sorted(Comparator.comparing(ClusterPeer::address))
@@ -106,18 +106,18 @@ public final class CoreDirectory {
         greetings.keySet().removeIf(address -> !isPeer(address));
         // A downed or unreachable member may already have a successor of another version at its address.
         outdated = peers.stream()
-                .filter(peer -> peer.outdated() && peer.reachable() && !peer.down())
+                .filter(peer -> peer.outdated() && peer.reachable() && !peer.hasStatusDown())
                 .map(ClusterPeer::address)
                 .toList();
     }
 
     /** A member was removed. Its successor at that address may have another link port. */
-    public void removed(String address) {
+    public void memberRemoved(String address) {
         greetings.remove(address);
     }
 
     /** A node has sent or answered a probe. */
-    public void greeted(String address, CoreGreeting greeting) {
+    public void greetingReceived(String address, CoreGreeting greeting) {
         epoch = Math.max(epoch, greeting.edgeEpoch());
         if (isPeer(address)) {
             greetings.put(address, greeting);
@@ -129,21 +129,21 @@ public final class CoreDirectory {
     }
 
     /** Returns a few members to probe, because their link address or their epoch is not known to be current. */
-    public List<String> toProbe() {
-        List<String> behind = behind();
+    public List<String> membersToProbe() {
+        List<String> behind = unsynchronisedPeers();
         List<String> probed = new ArrayList<>();
         for (int i = 0; i < Math.min(HUBS, behind.size()); i++) {
-            probed.add(behind.get(Math.floorMod(turn++, behind.size())));
+            probed.add(behind.get(Math.floorMod(probeCursor++, behind.size())));
         }
         return probed;
     }
 
     /** See {@link CoreCluster#awaitsResponses}. */
     public boolean awaitsResponses() {
-        return !greetings.keySet().containsAll(behind());
+        return !greetings.keySet().containsAll(unsynchronisedPeers());
     }
 
-    private List<String> behind() {
+    private List<String> unsynchronisedPeers() {
         List<String> reachable = peers.stream()
                 .filter(peer -> member && peer.active() && peer.reachable() && !peer.outdated())
                 .map(ClusterPeer::address)
@@ -151,19 +151,19 @@ public final class CoreDirectory {
         boolean isHub = reachable.size() < HUBS || self.controlAddress().compareTo(reachable.get(HUBS - 1)) < 0;
         return reachable.stream()
                 .limit(isHub && epoch > 0 ? reachable.size() : HUBS)
-                .filter(address -> !agrees(address))
+                .filter(address -> !hasSameEpoch(address))
                 .toList();
     }
 
-    private boolean agrees(String address) {
+    private boolean hasSameEpoch(String address) {
         CoreGreeting greeting = greetings.get(address);
         return greeting != null && greeting.edgeEpoch() == epoch;
     }
 
     // ---- edge nodes
 
-    /** See {@link CoreCluster#edgeObstacle}. */
-    public Optional<String> edgeObstacle() {
+    /** See {@link CoreCluster#edgeRefusalReason}. */
+    public Optional<String> edgeRefusalReason() {
         return hasEdges() || member || foundsAlone
                 ? Optional.empty()
                 : Optional.of("the core node has not joined its cluster yet");
@@ -171,7 +171,7 @@ public final class CoreDirectory {
 
     /** See {@link CoreCluster#admitEdge}. */
     public Optional<String> admitEdge() {
-        Optional<String> obstacle = edgeObstacle();
+        Optional<String> obstacle = edgeRefusalReason();
         if (obstacle.isEmpty() && !hasEdges()) {
             epoch++;
         }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.membership.core;
 
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Observation;
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Standing;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.DowningStatus;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.Observation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +36,7 @@ final class Downing {
     private final Map<String, Long> seenGossipAt = new TreeMap<>();
 
     private long unreachableSince = Long.MAX_VALUE;
-    private long blockedSince = Long.MAX_VALUE;
+    private long removalPendingSince = Long.MAX_VALUE;
 
     /** The members to down, and whether this node downs itself because it is in the smaller partition. */
     record Verdict(Set<String> down, boolean downSelf) {
@@ -54,15 +54,15 @@ final class Downing {
         lostSince.clear();
         seenGossipAt.clear();
         unreachableSince = Long.MAX_VALUE;
-        blockedSince = Long.MAX_VALUE;
+        removalPendingSince = Long.MAX_VALUE;
     }
 
     /** Must be called at least once a second while any member is unreachable. */
-    Verdict judge(long nowNanos, ClusterPicture picture) {
+    Verdict decide(long nowNanos, ReachabilitySnapshot picture) {
         List<Observation> broken = picture.unreachable().stream()
                 .filter(o -> isMember(picture, o.observer()) && isMember(picture, o.subject()))
                 .toList();
-        track(nowNanos, picture, broken);
+        updateTimestamps(nowNanos, picture, broken);
         Set<String> gone = new TreeSet<>();
         Set<String> doubtful = new TreeSet<>();
         lostSince.forEach((member, since) -> {
@@ -76,16 +76,17 @@ final class Downing {
             doubtful.remove(picture.self());
             return resolvePartition(nowNanos, picture, gone, doubtful);
         }
-        boolean blocked = blockedSince != Long.MAX_VALUE && nowNanos - blockedSince >= REMOVAL_TIMEOUT.toNanos();
+        boolean blocked =
+                removalPendingSince != Long.MAX_VALUE && nowNanos - removalPendingSince >= REMOVAL_TIMEOUT.toNanos();
         return blocked && doubtful.isEmpty() && picture.leads() ? downOneEnd(broken) : Verdict.NOTHING;
     }
 
-    private static boolean isMember(ClusterPicture picture, String address) {
-        Standing standing = picture.members().get(address);
-        return standing != null && standing != Standing.DOWN;
+    private static boolean isMember(ReachabilitySnapshot picture, String address) {
+        DowningStatus standing = picture.members().get(address);
+        return standing != null && standing != DowningStatus.DOWN;
     }
 
-    private void track(long nowNanos, ClusterPicture picture, List<Observation> broken) {
+    private void updateTimestamps(long nowNanos, ReachabilitySnapshot picture, List<Observation> broken) {
         Set<String> subjects = new TreeSet<>();
         broken.forEach(o -> subjects.add(o.subject()));
         lostSince.keySet().retainAll(subjects);
@@ -97,8 +98,8 @@ final class Downing {
         unreachableSince = Math.min(unreachableSince, nowNanos);
 
         boolean waiting = picture.members().values().stream()
-                .anyMatch(standing -> standing == Standing.LEAVING || standing == Standing.DOWN);
-        blockedSince = waiting ? Math.min(blockedSince, nowNanos) : Long.MAX_VALUE;
+                .anyMatch(standing -> standing == DowningStatus.LEAVING || standing == DowningStatus.DOWN);
+        removalPendingSince = waiting ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
     }
 
     /** Each loss of a member changes the gossip. A live member soon sees the new version, and a dead one never does. */
@@ -108,19 +109,20 @@ final class Downing {
     }
 
     /** @param doubtful the members unreachable for less than {@code down-after}; they may be in the other partition, or just flaky */
-    private Verdict resolvePartition(long nowNanos, ClusterPicture picture, Set<String> gone, Set<String> doubtful) {
-        Set<String> ownSide = active(picture);
+    private Verdict resolvePartition(
+            long nowNanos, ReachabilitySnapshot picture, Set<String> gone, Set<String> doubtful) {
+        Set<String> ownSide = activeMembers(picture);
         int all = ownSide.size();
         if (all > 2 && isIsolated(nowNanos)) {
             return Verdict.DOWN_SELF;
         }
-        Set<String> otherSide = active(picture);
+        Set<String> otherSide = activeMembers(picture);
         otherSide.retainAll(gone);
         ownSide.removeAll(gone);
         Set<String> certain = new TreeSet<>(ownSide);
         certain.removeAll(doubtful);
         boolean waits = certain.size() < ownSide.size() && 2 * certain.size() <= all;
-        if (waits && nowNanos - firstLoss(gone) < 2 * downAfterNanos) {
+        if (waits && nowNanos - earliestLossNanos(gone) < 2 * downAfterNanos) {
             return Verdict.NOTHING;
         }
         if (!ownSideSurvives(ownSide, otherSide)) {
@@ -129,10 +131,10 @@ final class Downing {
         return picture.leads() ? new Verdict(gone, false) : Verdict.NOTHING;
     }
 
-    private static Set<String> active(ClusterPicture picture) {
+    private static Set<String> activeMembers(ReachabilitySnapshot picture) {
         Set<String> active = new TreeSet<>();
         picture.members().forEach((member, standing) -> {
-            if (standing == Standing.ACTIVE) {
+            if (standing == DowningStatus.ACTIVE) {
                 active.add(member);
             }
         });
@@ -146,7 +148,7 @@ final class Downing {
         return nowNanos - seenNanos >= downAfterNanos;
     }
 
-    private long firstLoss(Set<String> gone) {
+    private long earliestLossNanos(Set<String> gone) {
         return gone.stream().mapToLong(lostSince::get).min().orElse(Long.MAX_VALUE);
     }
 

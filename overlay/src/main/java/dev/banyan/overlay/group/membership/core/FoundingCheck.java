@@ -48,14 +48,14 @@ final class FoundingCheck {
         this.effects = effects;
     }
 
-    void begin() {
+    void reset() {
         checking.clear();
         states.clear();
         sinceNanos = null;
     }
 
     /** Decides whether the node may found a cluster although these seeds are silent, and emits the connection attempts that are due. */
-    Verdict judge(long nowNanos, List<String> silent) {
+    Verdict decide(long nowNanos, List<String> silent) {
         long since = sinceNanos == null ? nowNanos : sinceNanos;
         sinceNanos = since;
         if (silent.isEmpty() || (nowNanos - since) / OPEN_TIMEOUT_FACTOR >= foundAfterNanos) {
@@ -76,7 +76,7 @@ final class FoundingCheck {
     }
 
     /** A connection attempt has ended. Returns whether it was the last one in flight. */
-    boolean checked(long nowNanos, String address, PortState state) {
+    boolean portChecked(long nowNanos, String address, PortState state) {
         if (!checking.remove(address)) {
             return false;
         }

@@ -15,18 +15,18 @@ import java.util.TreeSet;
 final class JoinAddresses {
     private final NodeId self;
     private final List<String> seeds;
-    private final List<String> former;
+    private final List<String> formerMembers;
     private final int rememberedMax;
     private final OptionalInt turn;
     /** By name, the addresses of known members that have not left gracefully; the most recently seen last. */
     private final Map<String, String> remembered = new LinkedHashMap<>();
 
-    /** @param former the members that the node's previous incarnation knew */
-    JoinAddresses(NodeId self, List<String> seeds, List<String> former, int rememberedMax) {
+    /** @param formerMembers the members that the node's previous incarnation knew */
+    JoinAddresses(NodeId self, List<String> seeds, List<String> formerMembers, int rememberedMax) {
         this.self = self;
         this.seeds = List.copyOf(seeds);
-        this.former = likeliestFirst(former);
-        this.turn = turnAmongAll();
+        this.formerMembers = likeliestFirst(formerMembers);
+        this.turn = computeTurn();
         this.rememberedMax = rememberedMax;
     }
 
@@ -68,12 +68,12 @@ final class JoinAddresses {
     /** The addresses for a starting node: its seeds, or its own address if it has no seeds, and then the former members. */
     List<String> forStart() {
         Set<String> addresses = new LinkedHashSet<>(seeds.isEmpty() ? List.of(self.address()) : seeds);
-        addresses.addAll(former);
+        addresses.addAll(formerMembers);
         return List.copyOf(addresses);
     }
 
     /** Whether this node has the first turn to found the cluster. */
-    boolean isFirst() {
+    boolean isFirstSeed() {
         return seeds.isEmpty() || seeds.get(0).equals(self.address());
     }
 
@@ -85,7 +85,7 @@ final class JoinAddresses {
 
     /** Whether this node was in a cluster before, or another seed should have founded one. */
     boolean expectsCluster() {
-        return !isFirst() || !former.isEmpty();
+        return !isFirstSeed() || !formerMembers.isEmpty();
     }
 
     /** The other nodes to probe once this node has been a member, the most likely first. */
@@ -93,7 +93,7 @@ final class JoinAddresses {
         Set<String> addresses = new LinkedHashSet<>(seeds);
         roots.stream().filter(root -> !root.isEdge()).forEach(root -> addresses.add(root.address()));
         addresses.addAll(likeliestFirst(remembered()));
-        addresses.addAll(former);
+        addresses.addAll(formerMembers);
         addresses.remove(self.address());
         return List.copyOf(addresses);
     }
@@ -106,10 +106,10 @@ final class JoinAddresses {
         return turn;
     }
 
-    private OptionalInt turnAmongAll() {
+    private OptionalInt computeTurn() {
         Set<String> order = new LinkedHashSet<>(seeds);
-        if (!former.isEmpty()) {
-            Set<String> members = new TreeSet<>(former);
+        if (!formerMembers.isEmpty()) {
+            Set<String> members = new TreeSet<>(formerMembers);
             members.add(self.address());
             order.addAll(members);
         }

@@ -34,7 +34,7 @@ public final class MemberSearch {
     }
 
     /** Returns whether to ask this cluster member now, before the next round; if so, counts the question in the current round. */
-    public boolean tryAsk(String address) {
+    public boolean tryReserveQuestion(String address) {
         if (listingArrived
                 || !introduced.isEmpty()
                 || questionCount >= QUESTIONS_PER_ROUND
@@ -72,7 +72,7 @@ public final class MemberSearch {
     }
 
     /** Adds the members that another node has named. */
-    public void answered(List<NodeId> members) {
+    public void answerReceived(List<NodeId> members) {
         for (NodeId member : members) {
             if (!listingArrived && !member.equals(self) && introduced.size() < INTRODUCED_MAX) {
                 introduced.add(member);
@@ -81,7 +81,7 @@ public final class MemberSearch {
     }
 
     /** Forgets a node that is unreachable or removed. If it was the only other member, no listing would ever arrive to correct the answers. */
-    public void lost(String address) {
+    public void memberLost(String address) {
         introduced.removeIf(member -> member.address().equals(address));
     }
 

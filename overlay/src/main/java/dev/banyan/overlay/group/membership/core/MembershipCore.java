@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members
  *       of the smaller one move to the larger one. If the clusters have downed each other, one member moves first
  *       ({@link #portChecked}).
- *   <li>A node that is short of CPU time waits longer before it downs others ({@link #elapsed}).
+ *   <li>A node that is short of CPU time waits longer before it downs others ({@link #advanceTime}).
  * </ul>
  *
  * <p>Not thread-safe. Outlives the ActorSystem. Time never decreases.
@@ -44,7 +44,7 @@ public final class MembershipCore {
     /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
     private static final int STARVED_SLOWDOWN = 8;
 
-    private static final int NAMED_MAX = 10;
+    private static final int NAMES_SHOWN_MAX = 10;
 
     private final NodeId self;
     private final MembershipSettings settings;
@@ -62,9 +62,9 @@ public final class MembershipCore {
     private final TreeSet<String> othersGroups = new TreeSet<>();
 
     private final Effects<MembershipEffect> effects = new Effects<>();
-    private List<String> saved = List.of();
+    private List<String> savedAddresses = List.of();
     private List<ClusterPeer> peers = List.of();
-    private Set<String> addresses = new TreeSet<>();
+    private Set<String> peerAddresses = new TreeSet<>();
     private @Nullable String moveReason;
     private boolean started;
     private boolean member;
@@ -72,13 +72,13 @@ public final class MembershipCore {
     private boolean rebuilt;
     private boolean leaving;
     private boolean downedSelf;
-    private int probeTurn;
-    private int seedTurn;
+    private int probeCursor;
+    private int seedCursor;
     private int groupQuestions;
-    private long lostNanos;
+    private long rebuildStartNanos;
     private long probedNanos;
     private long moveNanos;
-    private long conflictNanos = Long.MAX_VALUE;
+    private long nameConflictSinceNanos = Long.MAX_VALUE;
     private long accountedNanos;
     /** The time that has not counted towards downing, because this node was starved. */
     private long discountedNanos;
@@ -87,14 +87,14 @@ public final class MembershipCore {
      * Creates the core. If there are neither seeds nor former members, the node founds a cluster when it starts.
      *
      * @param former the control addresses of the members that the node's previous incarnation knew
-     * @param firstTurn how long the first seed waits for a response before it founds the cluster
+     * @param firstSeedWait how long the first seed waits for a response before it founds the cluster
      */
     public MembershipCore(
-            NodeId self, List<String> seeds, List<String> former, MembershipSettings settings, Duration firstTurn) {
+            NodeId self, List<String> seeds, List<String> former, MembershipSettings settings, Duration firstSeedWait) {
         this.self = self;
         this.settings = settings;
         this.joinAddresses = new JoinAddresses(self, seeds, former, settings.rememberedMembers());
-        this.search = new ClusterSearch(self, settings, firstTurn, joinAddresses, roots, effects);
+        this.search = new ClusterSearch(self, settings, firstSeedWait, joinAddresses, roots, effects);
         this.downing = new Downing(settings.downAfter());
     }
 
@@ -109,7 +109,7 @@ public final class MembershipCore {
         downedPeers.clear();
         groupQuestions = 0;
         silentSince.clear();
-        conflictNanos = Long.MAX_VALUE;
+        nameConflictSinceNanos = Long.MAX_VALUE;
         started = true;
         accountedNanos = nowNanos;
         search.begin(nowNanos);
@@ -122,7 +122,7 @@ public final class MembershipCore {
      * @param isMember whether this node is a member, up or weakly up
      * @param others all other members
      */
-    public List<MembershipEffect> changed(long nowNanos, boolean isMember, List<ClusterPeer> others) {
+    public List<MembershipEffect> clusterChanged(long nowNanos, boolean isMember, List<ClusterPeer> others) {
         refuseOutdated(others);
         setPeers(others);
         peers.forEach(joinAddresses::remember);
@@ -130,7 +130,7 @@ public final class MembershipCore {
             member = true;
             probedNanos = nowNanos;
             if (rebuilt) {
-                effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - lostNanos));
+                effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - rebuildStartNanos));
             }
             search.end();
         }
@@ -142,21 +142,22 @@ public final class MembershipCore {
      * stops, and a node that is already serving logs a warning.
      */
     private void refuseOutdated(List<ClusterPeer> others) {
-        List<String> known = outdated(peers);
-        List<String> added =
-                outdated(others).stream().filter(peer -> !known.contains(peer)).toList();
+        List<String> known = describeOutdated(peers);
+        List<String> added = describeOutdated(others).stream()
+                .filter(peer -> !known.contains(peer))
+                .toList();
         if (added.isEmpty() || leaving) {
             return;
         }
-        String text = "a member that is too old, " + NameList.abbreviated(added, NAMED_MAX) + ": "
-                + WireVersions.UPGRADE_STEP;
+        String text = "a member that is too old, " + NameList.abbreviated(added, NAMES_SHOWN_MAX) + ": "
+                + WireVersions.UPGRADE_ADVICE;
         effects.add(
                 member || rebuilt
                         ? new MembershipEffect.Warn("node " + self.name() + " ignores " + text)
-                        : new MembershipEffect.GiveUp("its cluster has " + text));
+                        : new MembershipEffect.StopNode("its cluster has " + text));
     }
 
-    private static List<String> outdated(List<ClusterPeer> members) {
+    private static List<String> describeOutdated(List<ClusterPeer> members) {
         return members.stream()
                 .filter(peer -> peer.outdated() && peer.active() && peer.reachable())
                 .map(peer -> peer.name() + " at " + peer.address() + " (Banyan " + peer.version() + ")")
@@ -165,14 +166,14 @@ public final class MembershipCore {
 
     private void setPeers(List<ClusterPeer> others) {
         for (ClusterPeer former : peers) {
-            if (former.down() && downedPeers.size() < settings.rememberedMembers()) {
+            if (former.hasStatusDown() && downedPeers.size() < settings.rememberedMembers()) {
                 downedPeers.add(former.address());
             }
         }
         peers = List.copyOf(others);
-        addresses = new TreeSet<>();
-        peers.forEach(peer -> addresses.add(peer.address()));
-        downedPeers.removeAll(addresses);
+        peerAddresses = new TreeSet<>();
+        peers.forEach(peer -> peerAddresses.add(peer.address()));
+        downedPeers.removeAll(peerAddresses);
     }
 
     /**
@@ -183,7 +184,7 @@ public final class MembershipCore {
      *
      * @param starved whether this node was short of CPU time, so that only a fraction of that time counts
      */
-    public void elapsed(long nowNanos, boolean starved) {
+    public void advanceTime(long nowNanos, boolean starved) {
         if (starved) {
             long discount = (nowNanos - accountedNanos) / STARVED_SLOWDOWN * (STARVED_SLOWDOWN - 1);
             discountedNanos += discount;
@@ -197,9 +198,9 @@ public final class MembershipCore {
     }
 
     /** Some member is unreachable. Must be called at least once a second while that lasts. */
-    public List<MembershipEffect> someUnreachable(long nowNanos, ClusterPicture picture) {
-        if (isSettled()) {
-            Downing.Verdict verdict = downing.judge(nowNanos - discountedNanos, picture);
+    public List<MembershipEffect> someUnreachable(long nowNanos, ReachabilitySnapshot picture) {
+        if (isStayingMember()) {
+            Downing.Verdict verdict = downing.decide(nowNanos - discountedNanos, picture);
             if (!verdict.down().isEmpty()) {
                 effects.add(new MembershipEffect.Down(List.copyOf(verdict.down())));
             }
@@ -214,7 +215,7 @@ public final class MembershipCore {
     }
 
     /** This node is no longer in the cluster. */
-    public List<MembershipEffect> removed(long nowNanos) {
+    public List<MembershipEffect> selfRemoved(long nowNanos) {
         if (!leaving) {
             String own = moveReason;
             rebuild(nowNanos, own != null ? own : "the cluster considered this node dead and downed it");
@@ -227,7 +228,7 @@ public final class MembershipCore {
             rebuilding = true;
             rebuilt = true;
             member = false;
-            lostNanos = nowNanos;
+            rebuildStartNanos = nowNanos;
             effects.add(new MembershipEffect.Rebuild(cause));
         }
     }
@@ -276,25 +277,25 @@ public final class MembershipCore {
     }
 
     /** Another node has responded to a probe. {@code other} is its cluster, with no members if it is in none. */
-    public List<MembershipEffect> met(long nowNanos, String address, ClusterSize other) {
+    public List<MembershipEffect> probeAnswered(long nowNanos, String address, ClusterSize other) {
         return onGreeting(nowNanos, address, other, true);
     }
 
-    /** Another node has sent a probe. The parameters are those of {@link #met}. */
+    /** Another node has sent a probe. The parameters are those of {@link #probeAnswered}. */
     public List<MembershipEffect> probedBy(long nowNanos, String address, ClusterSize other) {
         return onGreeting(nowNanos, address, other, false);
     }
 
     private List<MembershipEffect> onGreeting(long nowNanos, String address, ClusterSize other, boolean isResponse) {
         downedPeers.remove(address);
-        search.met(nowNanos, address, other.members() > 0, isSearching(), isResponse);
-        boolean stranger = !addresses.contains(address) && !address.equals(self.address());
-        if (isSettled() && stranger && other.isLargerThan(size())) {
+        search.probeExchanged(nowNanos, address, other.members() > 0, isSearching(), isResponse);
+        boolean stranger = !peerAddresses.contains(address) && !address.equals(self.address());
+        if (isStayingMember() && stranger && other.isLargerThan(size())) {
             search.setTarget(address);
             moveReason = "another partition of the cluster is larger: " + other.members() + " members at " + address
                     + ", " + size().members() + " in this one";
             // Staggered, so that the members of a large partition do not all leave it at once.
-            moveNanos = nowNanos + ClusterSearch.staggered(self, settings.probeInterval());
+            moveNanos = nowNanos + ClusterSearch.staggerNanos(self, settings.probeInterval());
         }
         return effects.take();
     }
@@ -308,7 +309,7 @@ public final class MembershipCore {
             search.portChecked(nowNanos, address, state);
         } else if (state != PortState.OPEN || !downedPeers.contains(address)) {
             silentSince.remove(address);
-        } else if (isSettled()) {
+        } else if (isStayingMember()) {
             long since = silentSince.computeIfAbsent(address, a -> nowNanos);
             // Wait first: a node that has merely restarted will join this cluster. The two sides wait for different
             // times, because they would miss each other if both moved at once.
@@ -357,7 +358,7 @@ public final class MembershipCore {
         return new ClusterSize(members, lowest);
     }
 
-    private boolean isSettled() {
+    private boolean isStayingMember() {
         return member && !leaving && moveReason == null;
     }
 
@@ -370,19 +371,19 @@ public final class MembershipCore {
         if (!started || rebuilding || leaving) {
             return List.of();
         }
-        if (moveReason != null && !downedSelf && search.hasTargetIn(addresses)) {
+        if (moveReason != null && !downedSelf && search.hasTargetIn(peerAddresses)) {
             // The target has joined this cluster instead.
             moveReason = null;
             search.setTarget(null);
         } else if (moveReason != null) {
-            move(nowNanos, moveReason);
+            leaveAndRebuild(nowNanos, moveReason);
         } else if (member) {
             saveAddresses();
             askGroups();
-            checkName(nowNanos);
-            probe(nowNanos);
+            checkNameConflict(nowNanos);
+            probeOtherPartitions(nowNanos);
         } else {
-            search.blockedAt(nowNanos)
+            search.blockingQuarantinedAddress(nowNanos)
                     .ifPresentOrElse(
                             address -> rebuild(
                                     nowNanos, "the control connection to " + address + " has failed permanently"),
@@ -392,7 +393,7 @@ public final class MembershipCore {
     }
 
     /** Downs this node so that its peers do not wait for it, and rebuilds even if the cluster does not remove it in time. */
-    private void move(long nowNanos, String reason) {
+    private void leaveAndRebuild(long nowNanos, String reason) {
         if (!downedSelf && nowNanos >= moveNanos) {
             downedSelf = true;
             effects.add(new MembershipEffect.DownSelf());
@@ -419,30 +420,31 @@ public final class MembershipCore {
     }
 
     private void saveAddresses() {
-        if (!saved.equals(joinAddresses.remembered())) {
-            saved = joinAddresses.remembered();
-            effects.add(new MembershipEffect.Remember(saved));
+        if (!savedAddresses.equals(joinAddresses.remembered())) {
+            savedAddresses = joinAddresses.remembered();
+            effects.add(new MembershipEffect.SaveAddresses(savedAddresses));
         }
     }
 
-    private void probe(long nowNanos) {
+    private void probeOtherPartitions(long nowNanos) {
         if (nowNanos - probedNanos < settings.probeInterval().toNanos()) {
             return;
         }
         probedNanos = nowNanos;
-        List<String> strangers = joinAddresses.forRejoin(roots.values()).stream()
-                .filter(address -> !addresses.contains(address))
+        List<String> outsideAddresses = joinAddresses.forRejoin(roots.values()).stream()
+                .filter(address -> !peerAddresses.contains(address))
                 .toList();
         Set<String> probed = new LinkedHashSet<>();
-        List<String> seeds =
-                joinAddresses.seeds().stream().filter(strangers::contains).toList();
-        if (!seeds.isEmpty() && strangers.size() > 2 * PROBED_AT_ONCE) {
+        List<String> seeds = joinAddresses.seeds().stream()
+                .filter(outsideAddresses::contains)
+                .toList();
+        if (!seeds.isEmpty() && outsideAddresses.size() > 2 * PROBED_AT_ONCE) {
             // A seed that has lost its state founds a cluster of its own, so probe one seed in every round, however
             // many addresses there are.
-            probed.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
+            probed.add(seeds.get(Math.floorMod(seedCursor++, seeds.size())));
         }
-        for (int i = probed.size(); i < Math.min(PROBED_AT_ONCE, strangers.size()); i++) {
-            probed.add(strangers.get(Math.floorMod(probeTurn++, strangers.size())));
+        for (int i = probed.size(); i < Math.min(PROBED_AT_ONCE, outsideAddresses.size()); i++) {
+            probed.add(outsideAddresses.get(Math.floorMod(probeCursor++, outsideAddresses.size())));
         }
         if (!probed.isEmpty()) {
             effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
@@ -461,8 +463,8 @@ public final class MembershipCore {
     }
 
     /** Describes the search for the operator; empty if the node is a member. */
-    public String waitsFor(long nowNanos) {
-        return member || !started ? "" : search.waitsFor(nowNanos);
+    public String describeWait(long nowNanos) {
+        return member || !started ? "" : search.describeWait(nowNanos);
     }
 
     /** Describes why the known addresses cannot admit this node; empty if that is not certain. */
@@ -475,19 +477,20 @@ public final class MembershipCore {
         return new TreeSet<>(othersGroups);
     }
 
-    private void checkName(long nowNanos) {
+    private void checkNameConflict(long nowNanos) {
         ClusterPeer sameName = peers.stream()
                 .filter(p -> p.name().equals(self.name()) && p.older() && p.active() && p.reachable())
                 .findFirst()
                 .orElse(null);
         if (sameName == null) {
-            conflictNanos = Long.MAX_VALUE;
-        } else if (conflictNanos == Long.MAX_VALUE) {
-            conflictNanos = nowNanos;
-        } else if (nowNanos - conflictNanos >= settings.nameConflictAfter().toNanos()) {
-            conflictNanos = Long.MAX_VALUE;
+            nameConflictSinceNanos = Long.MAX_VALUE;
+        } else if (nameConflictSinceNanos == Long.MAX_VALUE) {
+            nameConflictSinceNanos = nowNanos;
+        } else if (nowNanos - nameConflictSinceNanos
+                >= settings.nameConflictAfter().toNanos()) {
+            nameConflictSinceNanos = Long.MAX_VALUE;
             effects.add(
-                    new MembershipEffect.GiveUp(
+                    new MembershipEffect.StopNode(
                             "another node named " + self.name() + " is running at " + sameName.address()
                                     + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
                                     + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
@@ -498,7 +501,7 @@ public final class MembershipCore {
         return member;
     }
 
-    /** The other members, as of the last {@link #changed}. */
+    /** The other members, as of the last {@link #clusterChanged}. */
     public List<ClusterPeer> peers() {
         return peers;
     }

@@ -7,13 +7,13 @@ public sealed interface MembershipEffect {
     interface Visitor {
         void join(Join effect);
 
-        void found(Found effect);
+        void foundCluster(FoundCluster effect);
 
         void down(Down effect);
 
         void downSelf(DownSelf effect);
 
-        void forNode(ForNode effect);
+        void nodeEffect(NodeEffect effect);
 
         void diagnose(Diagnose effect);
 
@@ -37,10 +37,10 @@ public sealed interface MembershipEffect {
     }
 
     /** Starts a new cluster, by joining this node to itself. */
-    record Found() implements MembershipEffect {
+    record FoundCluster() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.found(this);
+            visitor.foundCluster(this);
         }
     }
 
@@ -56,7 +56,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Downs this node, so that the other members do not wait for it; {@link MembershipCore#removed} follows. */
+    /** Downs this node, so that the other members do not wait for it; {@link MembershipCore#selfRemoved} follows. */
     record DownSelf() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -65,30 +65,30 @@ public sealed interface MembershipEffect {
     }
 
     /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */
-    sealed interface ForNode extends MembershipEffect {
+    sealed interface NodeEffect extends MembershipEffect {
         @Override
         default void accept(Visitor visitor) {
-            visitor.forNode(this);
+            visitor.nodeEffect(this);
         }
     }
 
     /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
-    record Rebuild(String cause) implements ForNode {}
+    record Rebuild(String cause) implements NodeEffect {}
 
     /** Stops the node, and reports the reason to its owner. */
-    record GiveUp(String reason) implements ForNode {}
+    record StopNode(String reason) implements NodeEffect {}
 
     /** The node is a member again after a {@link Rebuild}. */
-    record Restored(int members, long absenceNanos) implements ForNode {}
+    record Restored(int members, long absenceNanos) implements NodeEffect {}
 
     /** Saves the addresses of the known members for the node's next incarnation. */
-    record Remember(List<String> addresses) implements ForNode {
-        public Remember {
+    record SaveAddresses(List<String> addresses) implements NodeEffect {
+        public SaveAddresses {
             addresses = List.copyOf(addresses);
         }
     }
 
-    /** Sends discovery probes. Each response leads to {@link MembershipCore#met} or {@link MembershipCore#incompatible}. */
+    /** Sends discovery probes. Each response leads to {@link MembershipCore#probeAnswered} or {@link MembershipCore#incompatible}. */
     record Probe(List<String> addresses) implements MembershipEffect {
         public Probe {
             addresses = List.copyOf(addresses);

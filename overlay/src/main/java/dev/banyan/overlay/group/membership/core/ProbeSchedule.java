@@ -24,7 +24,7 @@ final class ProbeSchedule {
     /** The rate of connection attempts, and also the maximum number in flight. */
     private static final int CHECKS_PER_SECOND = 8;
 
-    private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
     /** Once this many ports are open, one of those nodes will soon have a cluster, so the scan slows to one address per pause. */
@@ -37,7 +37,7 @@ final class ProbeSchedule {
     /** When each open address was found or last answered; the one to probe next comes first. */
     private final LinkedHashMap<String, Long> open = new LinkedHashMap<>();
 
-    private int next;
+    private int scanIndex;
     private long dueNanos;
     private long pauseNanos;
 
@@ -48,10 +48,10 @@ final class ProbeSchedule {
         this.effects = effects;
     }
 
-    void begin(long nowNanos) {
+    void reset(long nowNanos) {
         checking.clear();
         open.clear();
-        next = 0;
+        scanIndex = 0;
         dueNanos = nowNanos;
         pauseNanos = pauses.firstNanos();
     }
@@ -70,24 +70,24 @@ final class ProbeSchedule {
             probed.add(address);
         }
         effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
-        scan(nowNanos, addresses.subList(always, addresses.size()));
+        scanPorts(nowNanos, addresses.subList(always, addresses.size()));
     }
 
-    private void scan(long nowNanos, List<String> addresses) {
+    private void scanPorts(long nowNanos, List<String> addresses) {
         List<String> due = new ArrayList<>();
-        dueNanos = Math.max(dueNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_NANOS);
+        dueNanos = Math.max(dueNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_INTERVAL_NANOS);
         while (!addresses.isEmpty() && dueNanos <= nowNanos && checking.size() < CHECKS_PER_SECOND) {
-            if (next >= addresses.size()) {
-                next = 0;
+            if (scanIndex >= addresses.size()) {
+                scanIndex = 0;
                 dueNanos = nowNanos + Backoff.jittered(pauseNanos, random);
                 pauseNanos = pauses.nextNanos(pauseNanos);
                 break;
             }
-            String address = addresses.get(next++);
+            String address = addresses.get(scanIndex++);
             if (!open.containsKey(address) && checking.add(address)) {
                 due.add(address);
                 dueNanos = open.size() < OPEN_MAX
-                        ? dueNanos + CHECK_NANOS
+                        ? dueNanos + CHECK_INTERVAL_NANOS
                         : nowNanos + Backoff.jittered(pauses.maxNanos(), random);
             }
         }
@@ -97,7 +97,7 @@ final class ProbeSchedule {
     }
 
     /** A connection attempt has ended. */
-    void checked(long nowNanos, String address, boolean isOpen) {
+    void portChecked(long nowNanos, String address, boolean isOpen) {
         if (checking.remove(address) && isOpen) {
             if (open.size() >= OPEN_MAX) {
                 open.remove(open.keySet().iterator().next());

@@ -10,7 +10,7 @@ public final class DurableRecord {
     /** Maximum size of body and proof together, in bytes. */
     public static final int BYTES_MAX = 16 * 1024;
 
-    private static final String TAG = "banyan record 1";
+    private static final String SIGNATURE_CONTEXT = "banyan record 1";
 
     private final RecordStamp stamp;
     private final byte[] body;
@@ -20,22 +20,22 @@ public final class DurableRecord {
      * Creates a record, or throws {@link IllegalArgumentException}.
      *
      * @param body empty for a tombstone
-     * @param proof signature and certificates over {@link #statement}; empty in a cluster without certificates
+     * @param proof signature and certificates over {@link #signedBytes}; empty in a cluster without certificates
      */
     public DurableRecord(RecordId id, long sequence, byte[] body, byte[] proof) {
         if (body.length + proof.length > BYTES_MAX) {
             throw new IllegalArgumentException(
                     "a record may have " + BYTES_MAX + " bytes, but has " + (body.length + proof.length));
         }
-        this.stamp = new RecordStamp(id, sequence, Sha256.hex(statement(id, sequence, body)));
+        this.stamp = new RecordStamp(id, sequence, Sha256.hex(signedBytes(id, sequence, body)));
         this.body = body.clone();
         this.proof = proof.clone();
     }
 
     /** Returns the bytes that an author signs. */
-    public static byte[] statement(RecordId id, long sequence, byte[] body) {
+    public static byte[] signedBytes(RecordId id, long sequence, byte[] body) {
         return new FieldWriter()
-                .text(TAG)
+                .text(SIGNATURE_CONTEXT)
                 .text(id.author())
                 .text(id.key())
                 .number(sequence)
@@ -43,8 +43,8 @@ public final class DurableRecord {
                 .toBytes();
     }
 
-    public byte[] statement() {
-        return statement(id(), stamp.sequence(), body);
+    public byte[] signedBytes() {
+        return signedBytes(id(), stamp.sequence(), body);
     }
 
     public RecordStamp stamp() {

@@ -36,7 +36,7 @@ public final class RecordCore {
         void delete(RecordId id);
 
         /** The peer has stored and applied those of this node's records that the predicate matches. Do not keep the predicate. */
-        void held(int link, Predicate<RecordStamp> which);
+        void peerHolds(int link, Predicate<RecordStamp> which);
 
         /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
         void reconciled(int link);
@@ -45,7 +45,7 @@ public final class RecordCore {
     /** After an initial burst, one update per author is accepted in this interval. Each update costs every node a verification and a disk write. */
     private static final long UPDATE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final int UPDATE_BURST = 2 * RecordTable.QUOTA;
+    private static final int UPDATE_BURST = 2 * RecordTable.NODE_QUOTA;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** After a peer has delivered this many invalid records authored by nodes, only records authored by CAs are requested from it. */
@@ -59,23 +59,23 @@ public final class RecordCore {
         /** Slots that the peer has asked to be offered again later. */
         final TreeSet<RecordId> deferred = new TreeSet<>();
 
-        final TreeSet<RecordId> wanted = new TreeSet<>();
+        final TreeSet<RecordId> requested = new TreeSet<>();
 
         /** The digests of invalid records of nodes, and the author IDs of CAs with an invalid record. */
         final TreeSet<String> rejected = new TreeSet<>();
 
         /** The offer that awaits the peer's answer, or null. */
         @Nullable
-        List<RecordStamp> offered;
+        List<RecordStamp> pendingOffer;
 
         @Nullable
         String sentDigest;
 
         int rejectedCount;
         boolean sentAlteredDigest;
-        boolean compared;
+        boolean receivedSummary;
         boolean owesLastOffer;
-        boolean hasOfferedAll;
+        boolean receivedAllOffers;
         boolean reconciled;
     }
 
@@ -85,7 +85,7 @@ public final class RecordCore {
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
     /** A rate limiter per author (GCRA): the theoretical arrival time of the author's next update. */
-    private final TreeMap<String, Long> busyUntilNanos = new TreeMap<>();
+    private final TreeMap<String, Long> nextUpdateNanos = new TreeMap<>();
 
     private long retryNanos = TreeProtocol.NEVER;
 
@@ -106,13 +106,13 @@ public final class RecordCore {
     /**
      * A link has opened.
      *
-     * @param insist whether to compare digests even if the table is empty, so that {@link Actions#reconciled} follows
+     * @param alwaysCompare whether to compare digests even if the table is empty, so that {@link Actions#reconciled} follows
      */
-    public void linkOpened(int link, boolean insist) {
+    public void linkOpened(int link, boolean alwaysCompare) {
         Peer peer = new Peer();
         peers.put(link, peer);
-        if (insist || !table.isEmpty()) {
-            summarize(link, peer);
+        if (alwaysCompare || !table.isEmpty()) {
+            sendSummaryOnce(link, peer);
         }
     }
 
@@ -140,11 +140,11 @@ public final class RecordCore {
      * Deletes an author's void records after trust in the author has changed. Offers its other records again, since peers may have rejected
      * them or deleted a later version.
      */
-    public void review(String author, Predicate<DurableRecord> isVoid) {
-        for (DurableRecord record : table.of(author)) {
+    public void recheckAuthor(String author, Predicate<DurableRecord> isVoid) {
+        for (DurableRecord record : table.recordsBy(author)) {
             if (isVoid.test(record)) {
                 table.remove(record.id());
-                deleted(record.id());
+                onRemovedFromTable(record.id());
             } else {
                 peers.values().forEach(peer -> peer.dirty.add(record.id()));
             }
@@ -159,13 +159,13 @@ public final class RecordCore {
             return;
         }
         if (message instanceof RecordMessage.Summary summary) {
-            compare(link, peer, summary.digest());
+            onSummary(link, peer, summary.digest());
         } else if (message instanceof RecordMessage.Offer offer) {
-            answer(nowNanos, link, peer, offer);
+            onOffer(nowNanos, link, peer, offer);
         } else if (message instanceof RecordMessage.Answer answer) {
-            answered(nowNanos, link, peer, answer.verdicts());
+            onAnswer(nowNanos, link, peer, answer.verdicts());
         } else if (message instanceof RecordMessage.Delivery delivery) {
-            delivered(nowNanos, peer, delivery.record());
+            onDelivery(nowNanos, peer, delivery.record());
         }
         advance(link, peer);
     }
@@ -187,7 +187,7 @@ public final class RecordCore {
         }
     }
 
-    private void summarize(int link, Peer peer) {
+    private void sendSummaryOnce(int link, Peer peer) {
         if (peer.sentDigest == null) {
             // A matching digest would confirm all records to the peer, so alter the digest while some are unsaved.
             peer.sentAlteredDigest = !actions.unsaved().isEmpty();
@@ -198,49 +198,49 @@ public final class RecordCore {
         }
     }
 
-    private void compare(int link, Peer peer, String digest) {
-        if (peer.compared) {
+    private void onSummary(int link, Peer peer, String digest) {
+        if (peer.receivedSummary) {
             return;
         }
-        peer.compared = true;
-        summarize(link, peer);
+        peer.receivedSummary = true;
+        sendSummaryOnce(link, peer);
         // Both ends compare the same two digests. Later changes are already marked as dirty.
         if (digest.equals(peer.sentDigest) && !peer.sentAlteredDigest) {
-            peer.hasOfferedAll = true;
-            actions.held(link, stamp -> digest.equals(table.digest()) && holds(stamp));
+            peer.receivedAllOffers = true;
+            actions.peerHolds(link, stamp -> digest.equals(table.digest()) && holds(stamp));
         } else {
             table.all().forEach(record -> peer.dirty.add(record.id()));
             peer.owesLastOffer = true;
         }
     }
 
-    private void answer(long nowNanos, int link, Peer peer, RecordMessage.Offer offer) {
-        peer.wanted.clear();
-        peer.hasOfferedAll |= offer.last();
+    private void onOffer(long nowNanos, int link, Peer peer, RecordMessage.Offer offer) {
+        peer.requested.clear();
+        peer.receivedAllOffers |= offer.last();
         List<Verdict> verdicts = new ArrayList<>();
         for (RecordStamp stamp : offer.stamps()) {
-            Verdict verdict = judge(nowNanos, peer, stamp);
+            Verdict verdict = verdictFor(nowNanos, peer, stamp);
             if (verdict == Verdict.WANTED) {
-                peer.wanted.add(stamp.id());
+                peer.requested.add(stamp.id());
             }
             verdicts.add(verdict);
         }
         actions.send(link, new RecordMessage.Answer(verdicts));
     }
 
-    private Verdict judge(long nowNanos, Peer peer, RecordStamp stamp) {
+    private Verdict verdictFor(long nowNanos, Peer peer, RecordStamp stamp) {
         RecordId id = stamp.id();
         if (holds(stamp)) {
             return actions.unsaved().contains(id) ? Verdict.LATER : Verdict.HELD;
         }
-        boolean distrusted = id.isOfAuthority()
+        boolean distrusted = id.isAuthoredByCa()
                 ? peer.rejected.contains(id.author()) || peer.rejected.size() >= 2 * REJECTED_MAX
                 : peer.rejected.contains(stamp.digest()) || peer.rejectedCount >= REJECTED_MAX;
         if (distrusted || !table.admits(stamp)) {
             return Verdict.DECLINED;
         }
         boolean tooFast =
-                busyUntilNanos.getOrDefault(id.author(), nowNanos) - nowNanos >= UPDATE_BURST * UPDATE_EVERY_NANOS;
+                nextUpdateNanos.getOrDefault(id.author(), nowNanos) - nowNanos >= UPDATE_BURST * UPDATE_EVERY_NANOS;
         return tooFast ? Verdict.LATER : Verdict.WANTED;
     }
 
@@ -250,16 +250,16 @@ public final class RecordCore {
                 .isPresent();
     }
 
-    private void answered(long nowNanos, int link, Peer peer, List<Verdict> verdicts) {
-        List<RecordStamp> stamps = peer.offered;
+    private void onAnswer(long nowNanos, int link, Peer peer, List<Verdict> verdicts) {
+        List<RecordStamp> stamps = peer.pendingOffer;
         if (stamps == null || stamps.size() != verdicts.size()) {
             return;
         }
-        peer.offered = null;
+        peer.pendingOffer = null;
         for (int i = 0; i < stamps.size(); i++) {
             RecordStamp stamp = stamps.get(i);
             switch (verdicts.get(i)) {
-                case HELD -> actions.held(link, stamp::equals);
+                case HELD -> actions.peerHolds(link, stamp::equals);
                 case WANTED ->
                     table.get(stamp.id()).ifPresent(record -> {
                         actions.send(link, new RecordMessage.Delivery(record));
@@ -275,27 +275,27 @@ public final class RecordCore {
         }
     }
 
-    private void delivered(long nowNanos, Peer peer, DurableRecord record) {
+    private void onDelivery(long nowNanos, Peer peer, DurableRecord record) {
         RecordId id = record.id();
-        if (!peer.wanted.remove(id) || !table.admits(record.stamp())) {
+        if (!peer.requested.remove(id) || !table.admits(record.stamp())) {
             return;
         }
         if (!isValid.test(record)) {
             // One invalid record of a CA means that the CA is not trusted here, and it may have signed thousands.
-            peer.rejected.add(id.isOfAuthority() ? id.author() : record.stamp().digest());
-            peer.rejectedCount += id.isOfAuthority() ? 0 : 1;
+            peer.rejected.add(id.isAuthoredByCa() ? id.author() : record.stamp().digest());
+            peer.rejectedCount += id.isAuthoredByCa() ? 0 : 1;
             return;
         }
-        if (!id.isOfAuthority()) {
-            busyUntilNanos.put(
+        if (!id.isAuthoredByCa()) {
+            nextUpdateNanos.put(
                     id.author(),
-                    Math.max(nowNanos, busyUntilNanos.getOrDefault(id.author(), nowNanos)) + UPDATE_EVERY_NANOS);
+                    Math.max(nowNanos, nextUpdateNanos.getOrDefault(id.author(), nowNanos)) + UPDATE_EVERY_NANOS);
         }
         accept(record);
     }
 
     private void accept(DurableRecord record) {
-        table.put(record).ifPresent(this::deleted);
+        table.put(record).ifPresent(this::onRemovedFromTable);
         actions.store(record);
         peers.forEach((link, peer) -> {
             peer.dirty.add(record.id());
@@ -303,7 +303,7 @@ public final class RecordCore {
         });
     }
 
-    private void deleted(RecordId id) {
+    private void onRemovedFromTable(RecordId id) {
         actions.delete(id);
         for (Peer peer : peers.values()) {
             peer.dirty.remove(id);
@@ -312,14 +312,14 @@ public final class RecordCore {
     }
 
     private void advance(int link, Peer peer) {
-        if (peer.offered == null && (!peer.dirty.isEmpty() || peer.owesLastOffer)) {
+        if (peer.pendingOffer == null && (!peer.dirty.isEmpty() || peer.owesLastOffer)) {
             List<RecordStamp> stamps = takeBatch(peer.dirty);
             boolean last = peer.owesLastOffer && peer.dirty.isEmpty();
             peer.owesLastOffer &= !last;
-            peer.offered = stamps;
+            peer.pendingOffer = stamps;
             actions.send(link, new RecordMessage.Offer(stamps, last));
         }
-        if (!peer.reconciled && peer.hasOfferedAll && peer.offered == null && peer.wanted.isEmpty()) {
+        if (!peer.reconciled && peer.receivedAllOffers && peer.pendingOffer == null && peer.requested.isEmpty()) {
             peer.reconciled = true;
             actions.reconciled(link);
         }
@@ -328,10 +328,10 @@ public final class RecordCore {
     /** Records of CAs and of nodes are never in one batch, so that the peer applies a revocation before it judges the records concerned. */
     private List<RecordStamp> takeBatch(NavigableSet<RecordId> dirty) {
         List<RecordStamp> stamps = new ArrayList<>();
-        boolean ofAuthority = !dirty.isEmpty() && dirty.first().isOfAuthority();
+        boolean ofAuthority = !dirty.isEmpty() && dirty.first().isAuthoredByCa();
         while (!dirty.isEmpty()
                 && stamps.size() < RecordMessage.OFFER_MAX
-                && dirty.first().isOfAuthority() == ofAuthority) {
+                && dirty.first().isAuthoredByCa() == ofAuthority) {
             table.get(Objects.requireNonNull(dirty.pollFirst())).ifPresent(record -> stamps.add(record.stamp()));
         }
         return stamps;

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 /**
  * Identifies a record, whatever its version. Records authored by CAs sort first, so that revocations are replicated before anything else.
  *
- * @param author a node name in lower case, or {@link #AUTHORITY} followed by an ID of a CA's key
+ * @param author a node name in lower case, or {@link #CA_PREFIX} followed by an ID of a CA's key
  * @param key 1 to 200 printable ASCII characters
  */
 public record RecordId(String author, String key) implements Comparable<RecordId> {
     /** The prefix of an author that is a CA. */
-    public static final String AUTHORITY = "*";
+    public static final String CA_PREFIX = "*";
 
     private static final Pattern AUTHOR = Pattern.compile("[*a-z0-9][a-z0-9_.-]{0,127}");
     private static final Pattern KEY = Pattern.compile("[!-~]{1,200}");
@@ -25,8 +25,8 @@ public record RecordId(String author, String key) implements Comparable<RecordId
         }
     }
 
-    public boolean isOfAuthority() {
-        return author.startsWith(AUTHORITY);
+    public boolean isAuthoredByCa() {
+        return author.startsWith(CA_PREFIX);
     }
 
     @Override

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** Holds the newest durable record for each key and author. An author over its quota evicts only its own records. Not thread-safe. */
 public final class RecordTable {
     /** Maximum number of records of one node, including tombstones but not images. */
-    public static final int QUOTA = 64;
+    public static final int NODE_QUOTA = 64;
 
     /** The prefix of the keys of pushed images. */
-    public static final String IMAGES = "images/";
+    public static final String IMAGE_KEY_PREFIX = "images/";
 
     /** Maximum number of image records of one node. */
     public static final int IMAGE_QUOTA = 64;
 
     /** Maximum number of records of one CA, which writes one record per revocation. */
-    public static final int AUTHORITY_QUOTA = 100_000;
+    public static final int CA_QUOTA = 100_000;
 
     /** Maximum number of authors. CAs are admitted beyond it. */
     private static final int AUTHORS_MAX = 4096;
@@ -44,7 +44,7 @@ public final class RecordTable {
     }
 
     /** The records of one author, in the order of their keys. */
-    public List<DurableRecord> of(String author) {
+    public List<DurableRecord> recordsBy(String author) {
         TreeMap<String, DurableRecord> records = byAuthor.get(author);
         return records == null ? List.of() : List.copyOf(records.values());
     }
@@ -65,7 +65,7 @@ public final class RecordTable {
      * @throws IllegalStateException if the author's quota or the sequence is exhausted
      */
     public long nextSequence(RecordId id, Predicate<String> authorised) {
-        if (get(id).isEmpty() && countOf(id) >= quota(id)) {
+        if (get(id).isEmpty() && countInQuota(id) >= quota(id)) {
             throw new IllegalStateException(id.author() + " has reached its quota of " + quota(id) + " records");
         }
         Optional<DurableRecord> winner = winner(id.key(), authorised.or(id.author()::equals));
@@ -78,11 +78,11 @@ public final class RecordTable {
     }
 
     private static int quota(RecordId id) {
-        return id.isOfAuthority() ? AUTHORITY_QUOTA : isImage(id.key()) ? IMAGE_QUOTA : QUOTA;
+        return id.isAuthoredByCa() ? CA_QUOTA : isImage(id.key()) ? IMAGE_QUOTA : NODE_QUOTA;
     }
 
     private static boolean isImage(String key) {
-        return key.startsWith(IMAGES);
+        return key.startsWith(IMAGE_KEY_PREFIX);
     }
 
     /** The author's keys that count towards the same quota as this ID (images, or all others), in ascending order. */
@@ -92,8 +92,8 @@ public final class RecordTable {
                 .toList();
     }
 
-    private int countOf(RecordId id) {
-        return id.isOfAuthority()
+    private int countInQuota(RecordId id) {
+        return id.isAuthoredByCa()
                 ? byAuthor.getOrDefault(id.author(), new TreeMap<>()).size()
                 : keysInQuota(id).size();
     }
@@ -108,12 +108,13 @@ public final class RecordTable {
         RecordId id = stamp.id();
         TreeMap<String, DurableRecord> records = byAuthor.get(id.author());
         if (records == null) {
-            return id.isOfAuthority() || byAuthor.size() < AUTHORS_MAX;
+            return id.isAuthoredByCa() || byAuthor.size() < AUTHORS_MAX;
         }
         DurableRecord known = records.get(id.key());
         return known != null
                 ? stamp.supersedes(known.stamp())
-                : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastKeyInQuota(id)) < 0);
+                : countInQuota(id) < quota(id)
+                        || (!id.isAuthoredByCa() && id.key().compareTo(lastKeyInQuota(id)) < 0);
     }
 
     /** Stores a record that the table {@link #admits}, and returns the ID of the record that this evicts, if any. */
@@ -122,7 +123,7 @@ public final class RecordTable {
         TreeMap<String, DurableRecord> records =
                 byAuthor.computeIfAbsent(record.id().author(), author -> new TreeMap<>());
         records.put(record.id().key(), record);
-        return countOf(record.id()) > quota(record.id())
+        return countInQuota(record.id()) > quota(record.id())
                 ? Optional.of(Objects.requireNonNull(records.remove(lastKeyInQuota(record.id())))
                         .id())
                 : Optional.empty();

@@ -15,7 +15,7 @@ final class DialBackLimits {
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** How long a node must wait before it may name another address. */
-    private static final long ADDRESS_NANOS = Duration.ofSeconds(20).toNanos();
+    private static final long ADDRESS_CHANGE_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** Beyond this number of nodes, the oldest request is forgotten. */
     private static final int NODES_MAX = 4096;
@@ -26,7 +26,7 @@ final class DialBackLimits {
     private record Request(String address, long nanos) {}
 
     /** By the name of the node, oldest first. */
-    private final Map<String, Request> served = new LinkedHashMap<>();
+    private final Map<String, Request> lastServed = new LinkedHashMap<>();
 
     /**
      * Returns whether to dial the node, and if so records the request.
@@ -38,15 +38,15 @@ final class DialBackLimits {
         if (!node.isEdge() || !node.isDialable() || (isLocal(address) && !isLocal(remoteHost))) {
             return false;
         }
-        Request last = served.get(node.name());
+        Request last = lastServed.get(node.name());
         if (last != null
-                && nowNanos - last.nanos() < (last.address().equals(address) ? INTERVAL_NANOS : ADDRESS_NANOS)) {
+                && nowNanos - last.nanos() < (last.address().equals(address) ? INTERVAL_NANOS : ADDRESS_CHANGE_NANOS)) {
             return false;
         }
-        served.remove(node.name());
-        served.put(node.name(), new Request(address, nowNanos));
-        if (served.size() > NODES_MAX) {
-            served.remove(served.keySet().iterator().next());
+        lastServed.remove(node.name());
+        lastServed.put(node.name(), new Request(address, nowNanos));
+        if (lastServed.size() > NODES_MAX) {
+            lastServed.remove(lastServed.keySet().iterator().next());
         }
         return true;
     }

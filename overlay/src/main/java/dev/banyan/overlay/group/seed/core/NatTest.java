@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NatTest {
     /** Covers a TLS handshake over the longest paths on earth. A connection that arrives later still corrects the result. */
-    static final long WAIT_NANOS = Duration.ofMillis(1500).toNanos();
+    static final long DIAL_BACK_TIMEOUT_NANOS = Duration.ofMillis(1500).toNanos();
 
     /** The back-off while no seed has responded, as when a branch office starts without its uplink. */
     private static final Backoff RETRY = Backoff.of(Duration.ofSeconds(4), Duration.ofSeconds(30));
@@ -30,7 +30,7 @@ final class NatTest {
     }
 
     /** A dial-back that has been requested and has not arrived yet. */
-    private record Pending(String publicAddress, long endsNanos) {}
+    private record PendingDialBack(String publicAddress, long endsNanos) {}
 
     private final boolean metered;
     private final RandomGenerator random;
@@ -38,21 +38,21 @@ final class NatTest {
     private State state;
     private String publicAddress = "";
     private String askedSeed = "";
-    private @Nullable Pending pending;
+    private @Nullable PendingDialBack pending;
 
     /** Whether the last {@link SeedMessage.Check} has had no response. */
     private boolean unanswered;
 
-    private long retryNanos;
-    private long intervalNanos;
-    private long checkNanos = TreeProtocol.NEVER;
+    private long retryDelayNanos;
+    private long repeatIntervalNanos;
+    private long nextCheckNanos = TreeProtocol.NEVER;
 
     /**
-     * @param applies false for a core node, and for one that only dials out
+     * @param enabled false for a core node, and for one that only dials out
      * @param metered whether the node pays for its traffic, and so repeats the test only at the longest interval
      */
-    NatTest(boolean applies, boolean metered, RandomGenerator random) {
-        this.state = applies ? State.UNTESTED : State.REACHABLE;
+    NatTest(boolean enabled, boolean metered, RandomGenerator random) {
+        this.state = enabled ? State.UNTESTED : State.REACHABLE;
         this.metered = metered;
         this.random = random;
     }
@@ -71,7 +71,7 @@ final class NatTest {
     void attached(long nowNanos, boolean afterFailure) {
         boolean isDue = state == State.UNTESTED ? askedSeed.isEmpty() : state == State.BEHIND_NAT && afterFailure;
         if (isDue && pending == null) {
-            checkNanos = Math.min(checkNanos, nowNanos + Backoff.jittered(RETRY.firstNanos(), random));
+            nextCheckNanos = Math.min(nextCheckNanos, nowNanos + Backoff.jittered(RETRY.firstNanos(), random));
         }
     }
 
@@ -80,19 +80,19 @@ final class NatTest {
      *
      * @param observedHost absent if the seed runs 0.2.0 or earlier
      */
-    boolean observed(long nowNanos, String seed, Optional<String> observedHost, String localHost) {
+    boolean onSeedResponse(long nowNanos, String seed, Optional<String> observedHost, String localHost) {
         if (state == State.REACHABLE || pending != null) {
             return false;
         }
         String host = observedHost.filter(Connectivity::isAddress).orElse("");
         if (host.equals(localHost)) {
-            reachable();
+            markReachable();
             return false;
         }
         if (host.isEmpty()) {
             askedSeed = state == State.UNTESTED ? seed : askedSeed;
             unanswered = false;
-            checkNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
+            nextCheckNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
             return false;
         }
         if (state == State.BEHIND_NAT && host.equals(publicAddress) && !unanswered) {
@@ -100,12 +100,12 @@ final class NatTest {
         }
         askedSeed = seed;
         unanswered = false;
-        pending = new Pending(host, nowNanos + WAIT_NANOS);
+        pending = new PendingDialBack(host, nowNanos + DIAL_BACK_TIMEOUT_NANOS);
         return true;
     }
 
     /** Adopts the public address of this node's previous run, or of a member on its own network, until a seed has responded. */
-    void presume(String address) {
+    void presumePublicAddress(String address) {
         if (state == State.UNTESTED && Connectivity.isAddress(address)) {
             publicAddress = address;
         }
@@ -114,48 +114,48 @@ final class NatTest {
     /** A node has connected back. */
     void dialledBack(String node) {
         if (node.equals(askedSeed)) {
-            reachable();
+            markReachable();
         }
     }
 
-    private void reachable() {
+    private void markReachable() {
         state = State.REACHABLE;
         publicAddress = "";
         pending = null;
-        checkNanos = TreeProtocol.NEVER;
+        nextCheckNanos = TreeProtocol.NEVER;
     }
 
     /** Times out a pending dial-back. Returns whether to send a {@link SeedMessage.Check} to a seed. */
     boolean tick(long nowNanos) {
-        Pending awaited = pending;
+        PendingDialBack awaited = pending;
         if (awaited != null) {
             if (nowNanos >= awaited.endsNanos()) {
-                intervalNanos = state == State.UNTESTED ? REPEAT.firstNanos() : intervalNanos;
+                repeatIntervalNanos = state == State.UNTESTED ? REPEAT.firstNanos() : repeatIntervalNanos;
                 state = State.BEHIND_NAT;
                 publicAddress = awaited.publicAddress();
                 pending = null;
-                checkNanos = nextRepeat(nowNanos);
+                nextCheckNanos = nextRepeat(nowNanos);
             }
             return false;
         }
-        if (nowNanos < checkNanos) {
+        if (nowNanos < nextCheckNanos) {
             return false;
         }
         if (state == State.BEHIND_NAT && !unanswered) {
-            intervalNanos = REPEAT.nextNanos(intervalNanos);
+            repeatIntervalNanos = REPEAT.nextNanos(repeatIntervalNanos);
         }
         // Retry until a response arrives: after a change of address, the check may be sent on a dead connection.
-        retryNanos = unanswered ? RETRY.nextNanos(retryNanos) : RETRY.firstNanos();
+        retryDelayNanos = unanswered ? RETRY.nextNanos(retryDelayNanos) : RETRY.firstNanos();
         unanswered = true;
-        checkNanos = nowNanos + Backoff.jittered(retryNanos, random);
+        nextCheckNanos = nowNanos + Backoff.jittered(retryDelayNanos, random);
         return true;
     }
 
     private long nextRepeat(long nowNanos) {
-        return nowNanos + Backoff.jittered(metered ? REPEAT.maxNanos() : intervalNanos, random);
+        return nowNanos + Backoff.jittered(metered ? REPEAT.maxNanos() : repeatIntervalNanos, random);
     }
 
     long nextWakeNanos() {
-        return pending == null ? checkNanos : pending.endsNanos();
+        return pending == null ? nextCheckNanos : pending.endsNanos();
     }
 }

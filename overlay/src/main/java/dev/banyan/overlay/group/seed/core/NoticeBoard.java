@@ -38,23 +38,23 @@ final class NoticeBoard {
     /** The state of the rate limiter (GCRA): the theoretical arrival time of the next newcomer. */
     private long admittedUntilNanos = Long.MIN_VALUE;
 
-    private long deferredUntilNanos = Long.MIN_VALUE;
+    private long lastRetryNanos = Long.MIN_VALUE;
 
     /** Admits a newcomer, or returns how many nanoseconds it must wait. The waits are staggered to match the rate of admission. */
-    OptionalLong defer(long nowNanos) {
+    OptionalLong admitOrDefer(long nowNanos) {
         if (admittedUntilNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
             admittedUntilNanos = Math.max(admittedUntilNanos, nowNanos) + NEWCOMER_EVERY_NANOS;
             return OptionalLong.empty();
         }
-        deferredUntilNanos = Math.min(
-                Math.max(deferredUntilNanos, admittedUntilNanos) + NEWCOMER_EVERY_NANOS,
-                nowNanos + SeedSearch.WAIT_MAX_NANOS);
-        return OptionalLong.of(deferredUntilNanos - nowNanos);
+        lastRetryNanos = Math.min(
+                Math.max(lastRetryNanos, admittedUntilNanos) + NEWCOMER_EVERY_NANOS,
+                nowNanos + SeedSearch.RETRY_MAX_NANOS);
+        return OptionalLong.of(lastRetryNanos - nowNanos);
     }
 
     /** Records a root's announcement. Beyond the limit the youngest root is dropped, because it will join an older one. */
-    void root(long nowNanos, String group, NodeId root, List<NodeId> members) {
-        Map<String, Notice> roots = of(nowNanos, group).roots();
+    void recordRoot(long nowNanos, String group, NodeId root, List<NodeId> members) {
+        Map<String, Notice> roots = liveNotices(nowNanos, group).roots();
         List<NodeId> sample = members.stream()
                 .filter(NodeId::isDialable)
                 .limit(MEMBERS_PER_ROOT)
@@ -68,8 +68,8 @@ final class NoticeBoard {
     }
 
     /** Records a node that is looking for the group. */
-    void newcomer(long nowNanos, String group, NodeId node) {
-        Notices notices = of(nowNanos, group);
+    void recordNewcomer(long nowNanos, String group, NodeId node) {
+        Notices notices = liveNotices(nowNanos, group);
         notices.roots().remove(node.name());
         Map<String, Notice> newcomers = notices.newcomers();
         newcomers.remove(node.name());
@@ -81,7 +81,7 @@ final class NoticeBoard {
 
     /** Returns the roots, some members of the oldest root's tree, and the latest newcomers. */
     List<NodeId> members(long nowNanos, String group) {
-        Notices notices = of(nowNanos, group);
+        Notices notices = liveNotices(nowNanos, group);
         List<NodeId> members = new ArrayList<>();
         notices.roots().values().forEach(notice -> members.add(notice.node()));
         notices.roots().values().stream()
@@ -91,7 +91,7 @@ final class NoticeBoard {
         return members;
     }
 
-    private Notices of(long nowNanos, String group) {
+    private Notices liveNotices(long nowNanos, String group) {
         Notices notices =
                 groups.computeIfAbsent(group, name -> new Notices(new LinkedHashMap<>(), new LinkedHashMap<>()));
         if (groups.size() > GROUPS_MAX) {

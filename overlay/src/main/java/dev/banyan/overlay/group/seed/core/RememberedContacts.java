@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 /** Keeps the link addresses through which a node finds its groups if it restarts while all seeds are down, and decides when to save them. */
 final class RememberedContacts {
     private static final int ADDRESSES_MAX = 32;
-    private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAVE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAVE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private List<SeedAddress> addresses;
-    private long saveNanos = TreeProtocol.NEVER;
+    private long nextSaveNanos = TreeProtocol.NEVER;
     private long earliestSaveNanos = Long.MIN_VALUE;
 
     RememberedContacts(List<SeedAddress> saved) {
@@ -28,26 +28,26 @@ final class RememberedContacts {
     }
 
     /** Adds the addresses of current members, which replace those that were seen longest ago. */
-    void seen(long nowNanos, Collection<SeedAddress> current) {
+    void addSeen(long nowNanos, Collection<SeedAddress> current) {
         List<SeedAddress> next = Stream.concat(current.stream(), addresses.stream())
                 .distinct()
                 .limit(ADDRESSES_MAX)
                 .toList();
         if (!new LinkedHashSet<>(addresses).containsAll(next)) {
-            saveNanos = Math.min(saveNanos, Math.max(nowNanos + GATHER_NANOS, earliestSaveNanos));
+            nextSaveNanos = Math.min(nextSaveNanos, Math.max(nowNanos + SAVE_DELAY_NANOS, earliestSaveNanos));
         }
         addresses = next;
     }
 
     long nextWakeNanos() {
-        return saveNanos;
+        return nextSaveNanos;
     }
 
-    Optional<List<SeedAddress>> takeDue(long nowNanos) {
-        if (nowNanos < saveNanos) {
+    Optional<List<SeedAddress>> takeIfSaveDue(long nowNanos) {
+        if (nowNanos < nextSaveNanos) {
             return Optional.empty();
         }
-        saveNanos = TreeProtocol.NEVER;
+        nextSaveNanos = TreeProtocol.NEVER;
         earliestSaveNanos = nowNanos + SAVE_EVERY_NANOS;
         return Optional.of(addresses);
     }

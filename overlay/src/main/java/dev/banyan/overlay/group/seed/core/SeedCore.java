@@ -38,13 +38,13 @@ public final class SeedCore {
         void dialBack(NodeId node);
 
         /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
-        void natTested(String publicAddress);
+        void publicAddressChanged(String publicAddress);
 
         /** Saves link addresses and the public address for the node's next start. */
         void remember(RememberedNetwork network);
 
         /** Logs a message that needs no action, prefixed with the node's name. */
-        void inform(String message);
+        void logInfo(String message);
 
         /** Logs a warning, prefixed with the node's name. */
         void warn(String message);
@@ -80,17 +80,17 @@ public final class SeedCore {
     private final NoticeBoard board = new NoticeBoard();
     private final RememberedContacts remembered;
     private final SeedObstacles obstacles;
-    private final SeedWatch watch = new SeedWatch();
+    private final SeedPolling watch = new SeedPolling();
     private final NatTest nat;
     private final DialBackLimits dialBacks = new DialBackLimits();
 
     /** By group, the members from seeds' responses that are held back until the {@link NatTest} has its first result. */
-    private final Map<String, Set<NodeId>> withheld = new TreeMap<>();
+    private final Map<String, Set<NodeId>> withheldMembers = new TreeMap<>();
 
     private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
 
     /** On an edge node: the core nodes that a seed has named most recently. */
-    private List<CoreCluster.Core> namedCores = List.of();
+    private List<CoreCluster.Core> learntCores = List.of();
 
     private long sequence;
 
@@ -112,7 +112,7 @@ public final class SeedCore {
         this.obstacles = new SeedObstacles(seeds);
         this.nat = new NatTest(
                 cluster.isEmpty() && !seeds.isEmpty() && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
-        nat.presume(start.remembered().publicAddress());
+        nat.presumePublicAddress(start.remembered().publicAddress());
         this.reportedPublicAddress = nat.publicAddress();
     }
 
@@ -123,8 +123,8 @@ public final class SeedCore {
     }
 
     /** Whether the latest request to any configured seed has succeeded, or no seed is configured. */
-    public boolean hasSeed() {
-        return obstacles.hasSeed();
+    public boolean hasRespondingSeed() {
+        return obstacles.hasRespondingSeed();
     }
 
     /** This node joins a group, or rejoins it with a new incarnation. */
@@ -155,7 +155,7 @@ public final class SeedCore {
         SeedSearch search = searches.get(group);
         if (search != null) {
             search.contacts(contacts);
-            remembered.seen(
+            remembered.addSeen(
                     nowNanos,
                     contacts.stream()
                             .filter(contact -> contact.isEdge() && contact.isDialable())
@@ -169,7 +169,7 @@ public final class SeedCore {
     /** A message has arrived from a node whose name the link has verified. */
     public void received(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage message) {
         if (message instanceof SeedMessage.Introduce request) {
-            introduce(nowNanos, from, endpoints, request);
+            onIntroduceRequest(nowNanos, from, endpoints, request);
         } else if (message instanceof SeedMessage.DialBack) {
             if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
                 actions.dialBack(from);
@@ -177,11 +177,11 @@ public final class SeedCore {
         } else if (message instanceof SeedMessage.Check check) {
             actions.respond(
                     from,
-                    cluster.flatMap(CoreCluster::edgeObstacle)
+                    cluster.flatMap(CoreCluster::edgeRefusalReason)
                             .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
                             .orElseGet(() -> introduction(check.sequence(), List.of(), endpoints)));
         } else if (message instanceof SeedMessage.Introduction response) {
-            answered(nowNanos, from, endpoints, response);
+            onIntroduction(nowNanos, from, endpoints, response);
         } else if (message instanceof SeedMessage.RetryLater response) {
             watch.seedOf(response.sequence())
                     .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
@@ -199,7 +199,7 @@ public final class SeedCore {
         tick(nowNanos);
     }
 
-    private void answered(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
+    private void onIntroduction(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
         Optional<String> watched = watch.seedOf(response.sequence());
         watched.ifPresent(obstacles::answered);
         if (watched.isPresent() || response.sequence() == natSequence) {
@@ -208,7 +208,7 @@ public final class SeedCore {
         searches.forEach((group, search) -> search.takeRequest(response.sequence())
                 .ifPresent(address -> {
                     obstacles.answered(address);
-                    learn(response.cores());
+                    learnCores(response.cores());
                     // A remembered member that sees no address translation may just be on this node's own network, so
                     // its response is no evidence.
                     if (!from.isEdge()
@@ -216,15 +216,15 @@ public final class SeedCore {
                             || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {
                         testNat(nowNanos, from, endpoints, response);
                     } else {
-                        response.publicAddress().ifPresent(nat::presume);
+                        response.publicAddress().ifPresent(nat::presumePublicAddress);
                         advanceNatTest(nowNanos);
                     }
-                    named(nowNanos, group, search, response.members());
+                    onMembersNamed(nowNanos, group, search, response.members());
                 }));
     }
 
     private void testNat(long nowNanos, NodeId seed, Endpoints endpoints, SeedMessage.Introduction response) {
-        if (nat.observed(nowNanos, seed.name(), response.observedHost(), endpoints.localHost())) {
+        if (nat.onSeedResponse(nowNanos, seed.name(), response.observedHost(), endpoints.localHost())) {
             actions.respond(seed, new SeedMessage.DialBack());
         }
     }
@@ -249,17 +249,17 @@ public final class SeedCore {
         }
         if (!publicAddress().equals(reportedPublicAddress)) {
             reportedPublicAddress = publicAddress();
-            actions.inform(
+            actions.logInfo(
                     reportedPublicAddress.isEmpty()
                             ? "is reachable from its seeds"
                             : "is behind NAT, with the public address " + reportedPublicAddress
                                     + "; it relays only on its local network");
-            actions.natTested(reportedPublicAddress);
+            actions.publicAddressChanged(reportedPublicAddress);
             save(remembered.addresses());
         }
         if (!nat.isDeciding()) {
-            withheld.forEach((group, members) -> actions.introduced(group, List.copyOf(members)));
-            withheld.clear();
+            withheldMembers.forEach((group, members) -> actions.introduced(group, List.copyOf(members)));
+            withheldMembers.clear();
         }
     }
 
@@ -269,7 +269,7 @@ public final class SeedCore {
 
     private void introduced(String group, List<NodeId> members) {
         if (nat.isDeciding()) {
-            Set<NodeId> all = withheld.computeIfAbsent(group, absent -> new LinkedHashSet<>());
+            Set<NodeId> all = withheldMembers.computeIfAbsent(group, absent -> new LinkedHashSet<>());
             members.stream().limit(SeedMessage.LIST_MAX - all.size()).forEach(all::add);
         } else {
             actions.introduced(group, members);
@@ -304,26 +304,26 @@ public final class SeedCore {
         advanceNatTest(nowNanos);
         searches.forEach((group, search) -> {
             if (search.nextWakeNanos() <= nowNanos) {
-                advance(nowNanos, group, search);
+                advanceSearch(nowNanos, group, search);
             }
         });
-        remembered.takeDue(nowNanos).ifPresent(this::save);
-        if (searches.isEmpty() && watch.takeDue(nowNanos)) {
+        remembered.takeIfSaveDue(nowNanos).ifPresent(this::save);
+        if (searches.isEmpty() && watch.startRoundIfDue(nowNanos)) {
             for (String seed : seeds) {
                 watch.asked(++sequence, seed);
                 actions.ask(SeedAddress.configured(seed), new SeedMessage.Check(sequence));
             }
         }
         boolean waiting = searches.isEmpty()
-                ? watch.isStarted() && !hasSeed()
+                ? watch.isStarted() && !hasRespondingSeed()
                 : searches.values().stream().anyMatch(SeedSearch::isWaiting);
-        obstacles.waiting(nowNanos, cluster.isEmpty() && waiting);
+        obstacles.setWaiting(nowNanos, cluster.isEmpty() && waiting);
         obstacles.logIfDue(nowNanos, actions);
     }
 
     /** Describes what an edge node is waiting for; empty if it has been introduced to all its groups. */
-    public String waitsFor(long nowNanos) {
-        return obstacles.description(nowNanos);
+    public String describeWait(long nowNanos) {
+        return obstacles.describeWait(nowNanos);
     }
 
     /** Returns the reasons if an edge node is waiting and every seed refuses it. */
@@ -349,18 +349,19 @@ public final class SeedCore {
                 .findFirst();
     }
 
-    private void advance(long nowNanos, String group, SeedSearch search) {
-        if (search.takeFounding(nowNanos)) {
+    private void advanceSearch(long nowNanos, String group, SeedSearch search) {
+        if (search.takeFoundingIfDue(nowNanos)) {
             introduced(group, List.of());
         }
         boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
         List<SeedAddress> first = active ? seedsAndCores() : List.of();
         List<SeedAddress> others =
-                active ? unlessConfigured(remembered.addresses().stream()).toList() : List.of();
-        for (SeedAddress seed : search.takeDue(nowNanos, first, others)) {
+                active ? withoutSelfAndSeeds(remembered.addresses().stream()).toList() : List.of();
+        for (SeedAddress seed : search.startRoundIfDue(nowNanos, first, others)) {
             search.asked(++sequence, seed.address());
-            List<NodeId> members =
-                    search.isRoot() ? limited(search.contacts().stream().filter(SeedMessage::canName)) : List.of();
+            List<NodeId> members = search.isRoot()
+                    ? distinctCapped(search.contacts().stream().filter(SeedMessage::hasValidSyntax))
+                    : List.of();
             actions.ask(
                     seed,
                     new SeedMessage.Introduce(sequence, group, search.self().incarnation(), search.isRoot(), members));
@@ -369,21 +370,21 @@ public final class SeedCore {
 
     private List<SeedAddress> seedsAndCores() {
         Stream<SeedAddress> cores = cores().stream().map(core -> SeedAddress.of(core.name(), core.linkAddress()));
-        return Stream.concat(seeds.stream().map(SeedAddress::configured), unlessConfigured(cores))
+        return Stream.concat(seeds.stream().map(SeedAddress::configured), withoutSelfAndSeeds(cores))
                 .toList();
     }
 
-    private Stream<SeedAddress> unlessConfigured(Stream<SeedAddress> learnt) {
+    private Stream<SeedAddress> withoutSelfAndSeeds(Stream<SeedAddress> learnt) {
         return learnt.filter(seed -> !seed.address().equals(linkAddress) && !seeds.contains(seed.address()));
     }
 
-    private void introduce(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduce request) {
+    private void onIntroduceRequest(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduce request) {
         Optional<String> obstacle = from.isEdge() ? cluster.flatMap(CoreCluster::admitEdge) : Optional.empty();
         if (obstacle.isPresent()) {
             actions.respond(from, new SeedMessage.RetryLater(request.sequence(), NOT_ADMITTED_MILLIS, obstacle.get()));
             return;
         }
-        OptionalLong waitNanos = request.root() ? OptionalLong.empty() : board.defer(nowNanos);
+        OptionalLong waitNanos = request.root() ? OptionalLong.empty() : board.admitOrDefer(nowNanos);
         if (waitNanos.isPresent()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(waitNanos.getAsLong());
             actions.respond(from, new SeedMessage.RetryLater(request.sequence(), millis, ""));
@@ -400,11 +401,11 @@ public final class SeedCore {
             members.addAll(own.contacts());
         }
         members.removeIf(member -> !member.isDialable()
-                || !SeedMessage.canName(member)
+                || !SeedMessage.hasValidSyntax(member)
                 || member.name().equals(from.name()));
-        actions.respond(from, introduction(request.sequence(), limited(members.stream()), endpoints));
+        actions.respond(from, introduction(request.sequence(), distinctCapped(members.stream()), endpoints));
         if (from.isDialable()) {
-            post(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
+            recordOnBoard(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
         }
     }
 
@@ -417,36 +418,36 @@ public final class SeedCore {
                 Optional.of(publicAddress()).filter(address -> !address.isEmpty()));
     }
 
-    private void post(long nowNanos, NodeId sender, SeedMessage.Introduce request) {
+    private void recordOnBoard(long nowNanos, NodeId sender, SeedMessage.Introduce request) {
         if (request.root()) {
-            board.root(nowNanos, request.group(), sender, request.members());
+            board.recordRoot(nowNanos, request.group(), sender, request.members());
         } else {
-            board.newcomer(nowNanos, request.group(), sender);
+            board.recordNewcomer(nowNanos, request.group(), sender);
         }
         SeedSearch own = searches.get(request.group());
         if (own != null && (own.isWaiting() || (own.isRoot() && request.root()))) {
-            named(nowNanos, request.group(), own, List.of(sender));
+            onMembersNamed(nowNanos, request.group(), own, List.of(sender));
         }
     }
 
-    private void named(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
+    private void onMembersNamed(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
         search.named(nowNanos, members).ifPresent(all -> introduced(group, all));
     }
 
-    private void learn(List<CoreCluster.Core> cores) {
+    private void learnCores(List<CoreCluster.Core> cores) {
         if (cluster.isEmpty() && !cores.isEmpty()) {
-            namedCores = cores;
+            learntCores = cores;
         }
     }
 
     private List<CoreCluster.Core> cores() {
-        return cluster.map(known -> limited(known.cores().stream()
+        return cluster.map(known -> distinctCapped(known.cores().stream()
                         .filter(core -> Stream.of(core.name(), core.controlAddress(), core.linkAddress())
-                                .allMatch(SeedMessage.TEXT.asMatchPredicate()))))
-                .orElse(namedCores);
+                                .allMatch(SeedMessage.NAME_OR_ADDRESS.asMatchPredicate()))))
+                .orElse(learntCores);
     }
 
-    private static <T> List<T> limited(Stream<T> all) {
+    private static <T> List<T> distinctCapped(Stream<T> all) {
         return all.distinct().limit(SeedMessage.LIST_MAX).toList();
     }
 }

@@ -12,7 +12,7 @@ public sealed interface SeedMessage {
     int LIST_MAX = 64;
 
     /** The syntax of the names and addresses that a seed stores and repeats: printable ASCII, and short enough that its responses fit a frame. */
-    Pattern TEXT = Pattern.compile("[!-~]{1,200}");
+    Pattern NAME_OR_ADDRESS = Pattern.compile("[!-~]{1,200}");
 
     /**
      * Asks for members of a group. A root also announces its tree this way.
@@ -25,12 +25,12 @@ public sealed interface SeedMessage {
     record Introduce(long sequence, String group, long incarnation, boolean root, List<NodeId> members)
             implements SeedMessage {
         public Introduce {
-            requireText(group);
+            requireValidSyntax(group);
             if (incarnation < 0) {
                 throw new IllegalArgumentException("negative incarnation " + incarnation);
             }
             members = bounded(members);
-            members.forEach(member -> requireText(member.name(), member.address()));
+            members.forEach(member -> requireValidSyntax(member.name(), member.address()));
         }
     }
 
@@ -57,9 +57,9 @@ public sealed interface SeedMessage {
             implements SeedMessage {
         public Introduction {
             members = bounded(members);
-            members.forEach(member -> requireText(member.name(), member.address()));
+            members.forEach(member -> requireValidSyntax(member.name(), member.address()));
             cores = bounded(cores);
-            cores.forEach(core -> requireText(core.name(), core.controlAddress(), core.linkAddress()));
+            cores.forEach(core -> requireValidSyntax(core.name(), core.controlAddress(), core.linkAddress()));
         }
     }
 
@@ -78,15 +78,15 @@ public sealed interface SeedMessage {
         }
     }
 
-    /** Whether the node's name and address match {@link #TEXT}, so that a message can contain them. */
-    static boolean canName(NodeId node) {
-        return TEXT.matcher(node.name()).matches()
-                && TEXT.matcher(node.address()).matches();
+    /** Whether the node's name and address match {@link #NAME_OR_ADDRESS}, so that a message can contain them. */
+    static boolean hasValidSyntax(NodeId node) {
+        return NAME_OR_ADDRESS.matcher(node.name()).matches()
+                && NAME_OR_ADDRESS.matcher(node.address()).matches();
     }
 
-    private static void requireText(String... texts) {
+    private static void requireValidSyntax(String... texts) {
         for (String text : texts) {
-            if (!TEXT.matcher(text).matches()) {
+            if (!NAME_OR_ADDRESS.matcher(text).matches()) {
                 throw new IllegalArgumentException("a name or address must be 1 to 200 printable ASCII characters");
             }
         }

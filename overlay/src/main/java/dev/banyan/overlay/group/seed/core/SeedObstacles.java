@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** Records why an edge node's requests to its seeds fail, and logs the causes at growing intervals while the node waits for members. */
 final class SeedObstacles {
     /** The delay before a wait is first logged. That line is a warning only if a seed has rejected the node. */
-    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FIRST_LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long all seeds may be down or unready before a warning is logged. A restart takes less. */
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -38,12 +38,12 @@ final class SeedObstacles {
     /** The configured seeds whose latest request has succeeded. */
     private final Set<String> responding = new TreeSet<>();
 
-    private long sinceNanos;
-    private long logNanos = TreeProtocol.NEVER;
+    private long waitStartNanos;
+    private long nextLogNanos = TreeProtocol.NEVER;
     private long intervalNanos;
 
     /** When this node, while it is a member of a group, next warns that all its seeds fail. */
-    private long cutOffNanos = TreeProtocol.NEVER;
+    private long cutOffWarningNanos = TreeProtocol.NEVER;
 
     private long cutOffIntervalNanos;
 
@@ -52,18 +52,18 @@ final class SeedObstacles {
     }
 
     /** Sets whether the node is waiting for an introduction to some group. */
-    void waiting(long nowNanos, boolean waiting) {
+    void setWaiting(long nowNanos, boolean waiting) {
         if (!waiting) {
-            logNanos = TreeProtocol.NEVER;
+            nextLogNanos = TreeProtocol.NEVER;
         } else if (!isWaiting()) {
-            sinceNanos = nowNanos;
-            logNanos = nowNanos + NOTICE_NANOS;
+            waitStartNanos = nowNanos;
+            nextLogNanos = nowNanos + FIRST_LOG_NANOS;
             intervalNanos = WARNING_NANOS;
         }
     }
 
     boolean isWaiting() {
-        return logNanos != TreeProtocol.NEVER;
+        return nextLogNanos != TreeProtocol.NEVER;
     }
 
     void failed(long nowNanos, String address, String cause, SeedFailure failure) {
@@ -71,7 +71,7 @@ final class SeedObstacles {
             responding.remove(address);
             Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
             if (isWaiting() && failure == SeedFailure.REJECTED && (before == null || before.failure() != failure)) {
-                logNanos = Math.max(nowNanos, sinceNanos + NOTICE_NANOS);
+                nextLogNanos = Math.max(nowNanos, waitStartNanos + FIRST_LOG_NANOS);
             }
         }
     }
@@ -81,12 +81,12 @@ final class SeedObstacles {
         if (isWaiting() || seeds.isEmpty() || !obstacles.keySet().containsAll(seeds)) {
             return;
         }
-        if (cutOffNanos == TreeProtocol.NEVER) {
+        if (cutOffWarningNanos == TreeProtocol.NEVER) {
             cutOffIntervalNanos = WARNING_NANOS;
-            cutOffNanos = nowNanos + WARNING_NANOS;
-        } else if (nowNanos >= cutOffNanos) {
+            cutOffWarningNanos = nowNanos + WARNING_NANOS;
+        } else if (nowNanos >= cutOffWarningNanos) {
             cutOffIntervalNanos = WarningBackoff.nextIntervalNanos(cutOffIntervalNanos);
-            cutOffNanos = nowNanos + cutOffIntervalNanos;
+            cutOffWarningNanos = nowNanos + cutOffIntervalNanos;
             actions.warn(
                     "reaches none of its seeds, so its tree may be cut off from the rest of its group: " + causes());
         }
@@ -95,34 +95,34 @@ final class SeedObstacles {
     void answered(String address) {
         obstacles.remove(address);
         if (seeds.contains(address)) {
-            cutOffNanos = TreeProtocol.NEVER;
+            cutOffWarningNanos = TreeProtocol.NEVER;
             responding.add(address);
         }
     }
 
-    boolean hasSeed() {
+    boolean hasRespondingSeed() {
         return seeds.isEmpty() || !responding.isEmpty();
     }
 
     long nextWakeNanos() {
-        return logNanos;
+        return nextLogNanos;
     }
 
     void logIfDue(long nowNanos, SeedCore.Actions actions) {
-        if (nowNanos < logNanos) {
+        if (nowNanos < nextLogNanos) {
             return;
         }
         boolean rejected = obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.REJECTED);
         boolean slow = obstacles.size() < seeds.size()
                 || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.SLOW);
-        long waitedNanos = nowNanos - sinceNanos;
+        long waitedNanos = nowNanos - waitStartNanos;
         if (rejected || waitedNanos >= (slow ? SLOW_WARNING_NANOS : WARNING_NANOS)) {
             intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);
-            logNanos = nowNanos + intervalNanos;
-            actions.warn(description(nowNanos));
+            nextLogNanos = nowNanos + intervalNanos;
+            actions.warn(describeWait(nowNanos));
         } else {
-            logNanos = sinceNanos + (waitedNanos < WARNING_NANOS ? WARNING_NANOS : SLOW_WARNING_NANOS);
-            actions.inform(description(nowNanos));
+            nextLogNanos = waitStartNanos + (waitedNanos < WARNING_NANOS ? WARNING_NANOS : SLOW_WARNING_NANOS);
+            actions.logInfo(describeWait(nowNanos));
         }
     }
 
@@ -135,12 +135,12 @@ final class SeedObstacles {
     }
 
     /** Describes the wait, as the rest of a sentence that starts with the node's name; empty if the node is not waiting. */
-    String description(long nowNanos) {
+    String describeWait(long nowNanos) {
         if (!isWaiting()) {
             return "";
         }
         boolean refused = obstacles.values().stream().anyMatch(Obstacle::refusal);
-        return "has waited " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos)
+        return "has waited " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - waitStartNanos)
                 + " s for a seed to name members of its group, and is still trying: " + causes()
                 + (refused
                         ? ""

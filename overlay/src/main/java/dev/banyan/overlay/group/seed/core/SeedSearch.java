@@ -21,9 +21,9 @@ import java.util.random.RandomGenerator;
  */
 final class SeedSearch {
     static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
-    static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long RETRY_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), WAIT_MAX_NANOS);
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), RETRY_MAX_NANOS);
 
     /** How long a member searches among its contacts before it asks the seeds for more members. */
     private static final long CONTACTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
@@ -62,11 +62,11 @@ final class SeedSearch {
     private boolean introduced;
     private boolean answeredInRound;
     private int round;
-    private int seedTurn;
-    private int otherTurn;
-    private long askNanos;
-    private long foundNanos = TreeProtocol.NEVER;
-    private boolean hasFollowedCoreNode;
+    private int nextSeedIndex;
+    private int nextOtherIndex;
+    private long nextRoundNanos;
+    private long foundTreeNanos = TreeProtocol.NEVER;
+    private boolean hadCoreRoot;
 
     /** The number of responses still to be obtained. Positive while this node's tree may be cut off from the seeds. */
     private int responsesWanted;
@@ -74,9 +74,9 @@ final class SeedSearch {
     SeedSearch(long nowNanos, NodeId self, RandomGenerator random) {
         this.self = self;
         this.random = random;
-        this.askNanos = nowNanos;
-        this.seedTurn = random.nextInt(SeedMessage.LIST_MAX);
-        this.otherTurn = random.nextInt(SeedMessage.LIST_MAX);
+        this.nextRoundNanos = nowNanos;
+        this.nextSeedIndex = random.nextInt(SeedMessage.LIST_MAX);
+        this.nextOtherIndex = random.nextInt(SeedMessage.LIST_MAX);
     }
 
     NodeId self() {
@@ -108,20 +108,20 @@ final class SeedSearch {
 
     void treeChanged(long nowNanos, TreeEvent event, boolean isBehindNat) {
         if (event instanceof TreeEvent.RootChanged changed) {
-            hasFollowedCoreNode |= !changed.root().isEdge();
-            boolean mayBeCutOff = self.isEdge() && changed.root().isEdge() && (hasFollowedCoreNode || isBehindNat);
+            hadCoreRoot |= !changed.root().isEdge();
+            boolean mayBeCutOff = self.isEdge() && changed.root().isEdge() && (hadCoreRoot || isBehindNat);
             responsesWanted = mayBeCutOff ? RESPONSES_WHILE_ATTACHED : 0;
             if (position == Position.ATTACHED) {
-                askNanos = nextWhileAttached(nowNanos);
+                nextRoundNanos = nextRoundWhileAttached(nowNanos);
             }
         }
         if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
-            move(Position.ATTACHED, nextWhileAttached(nowNanos));
+            moveTo(Position.ATTACHED, nextRoundWhileAttached(nowNanos));
         } else if (event instanceof TreeEvent.RootChanged changed
                 && changed.root().equals(self)) {
-            move(Position.ROOT, nowNanos);
+            moveTo(Position.ROOT, nowNanos);
         } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
-            move(Position.SEARCHING, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
+            moveTo(Position.SEARCHING, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
         }
     }
 
@@ -129,22 +129,22 @@ final class SeedSearch {
      * When an attached member next asks a seed itself, since its root may reach none. The interval grows with the number of contacts,
      * so that all members of a small tree together ask about as often as the root.
      */
-    private long nextWhileAttached(long nowNanos) {
+    private long nextRoundWhileAttached(long nowNanos) {
         return responsesWanted > 0
                 ? nowNanos + Backoff.jittered(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()), random)
                 : TreeProtocol.NEVER;
     }
 
-    private void move(Position to, long nextAskNanos) {
+    private void moveTo(Position to, long nextAskNanos) {
         position = to;
         introduced = true;
         round = 0;
-        askNanos = nextAskNanos;
-        foundNanos = TreeProtocol.NEVER;
+        nextRoundNanos = nextAskNanos;
+        foundTreeNanos = TreeProtocol.NEVER;
     }
 
     long nextWakeNanos() {
-        return Math.min(askNanos, foundNanos);
+        return Math.min(nextRoundNanos, foundTreeNanos);
     }
 
     /**
@@ -153,8 +153,8 @@ final class SeedSearch {
      * @param seeds the configured seeds and the core nodes
      * @param others remembered members
      */
-    List<SeedAddress> takeDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> others) {
-        if (nowNanos < askNanos) {
+    List<SeedAddress> startRoundIfDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> others) {
+        if (nowNanos < nextRoundNanos) {
             return List.of();
         }
         int fromSeeds;
@@ -163,31 +163,31 @@ final class SeedSearch {
             fromSeeds = ANNOUNCED_AT_ONCE;
             fromOthers = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
-            askNanos =
+            nextRoundNanos =
                     nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, Backoff.jittered(BACKOFF.delayNanos(round) * 4, random));
         } else if (position == Position.ATTACHED) {
             fromSeeds = 1;
             fromOthers = 0;
-            askNanos = nextWhileAttached(nowNanos);
+            nextRoundNanos = nextRoundWhileAttached(nowNanos);
         } else if (answeredInRound) {
             // The node has contacts and is searching among them, so one seed suffices.
             fromSeeds = 1;
             fromOthers = 0;
-            askNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
+            nextRoundNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         } else {
             fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
             fromOthers = ASKED_AT_ONCE - fromSeeds;
-            askNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
+            nextRoundNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         }
         round++;
         answeredInRound = false;
         named.clear();
         List<SeedAddress> due = new ArrayList<>();
         for (int i = 0; i < Math.min(fromSeeds, seeds.size()); i++) {
-            due.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
+            due.add(seeds.get(Math.floorMod(nextSeedIndex++, seeds.size())));
         }
         for (int i = 0; i < Math.min(fromOthers, others.size()); i++) {
-            due.add(others.get(Math.floorMod(otherTurn++, others.size())));
+            due.add(others.get(Math.floorMod(nextOtherIndex++, others.size())));
         }
         return due;
     }
@@ -206,14 +206,14 @@ final class SeedSearch {
 
     void unreachable(long nowNanos, String address) {
         unanswered.values().removeIf(address::equals);
-        foundIfAllAnswered(nowNanos);
+        foundTreeIfAllAnswered(nowNanos);
     }
 
     /** A seed is busy, or admits no edge nodes yet. */
     void deferred(long nowNanos, long waitNanos) {
         if (position == Position.SEARCHING && !answeredInRound) {
-            long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, WAIT_MAX_NANOS));
-            askNanos = nowNanos + wait + random.nextLong(wait / 4);
+            long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, RETRY_MAX_NANOS));
+            nextRoundNanos = nowNanos + wait + random.nextLong(wait / 4);
         }
     }
 
@@ -221,7 +221,7 @@ final class SeedSearch {
     Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
         if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
-            askNanos = TreeProtocol.NEVER;
+            nextRoundNanos = TreeProtocol.NEVER;
         }
         int before = named.size();
         for (NodeId member : members) {
@@ -231,8 +231,8 @@ final class SeedSearch {
         }
         if (named.isEmpty() && isWaiting() && self.isDialable()) {
             // A seed that has just restarted knows nobody, while the others may.
-            foundNanos = Math.min(foundNanos, nowNanos + FOUNDING_DELAY_NANOS);
-            foundIfAllAnswered(nowNanos);
+            foundTreeNanos = Math.min(foundTreeNanos, nowNanos + FOUNDING_DELAY_NANOS);
+            foundTreeIfAllAnswered(nowNanos);
         }
         if (named.size() == before) {
             return Optional.empty();
@@ -241,15 +241,15 @@ final class SeedSearch {
         return Optional.of(List.copyOf(named));
     }
 
-    private void foundIfAllAnswered(long nowNanos) {
-        if (foundNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
-            foundNanos = nowNanos;
+    private void foundTreeIfAllAnswered(long nowNanos) {
+        if (foundTreeNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
+            foundTreeNanos = nowNanos;
         }
     }
 
     /** Returns whether the node must now start a new tree, because its seeds know no members. If so, ends the wait. */
-    boolean takeFounding(long nowNanos) {
-        if (nowNanos < foundNanos) {
+    boolean takeFoundingIfDue(long nowNanos) {
+        if (nowNanos < foundTreeNanos) {
             return false;
         }
         markIntroduced(nowNanos);
@@ -258,9 +258,9 @@ final class SeedSearch {
 
     private void markIntroduced(long nowNanos) {
         introduced = true;
-        foundNanos = TreeProtocol.NEVER;
+        foundTreeNanos = TreeProtocol.NEVER;
         if (position == Position.SEARCHING) {
-            askNanos = Math.max(askNanos, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
+            nextRoundNanos = Math.max(nextRoundNanos, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
         }
     }
 }

@@ -13,16 +13,16 @@ import java.util.function.Supplier;
  * they are due. One instance per connection, confined to the connection's event loop.
  */
 public final class DelayLine {
-    private record Held(long dueNanos, int bytes, Runnable deliver, Runnable discard) {}
+    private record DelayedEvent(long dueNanos, int bytes, Runnable deliver, Runnable discard) {}
 
     private static final long PARTITION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Supplier<EventLoop> loop;
     private final LongSupplier nanoClock;
     private final long maxBytes;
-    private final Consumer<Boolean> reading;
+    private final Consumer<Boolean> setReading;
     private final BooleanSupplier partitioned;
-    private final ArrayDeque<Held> queue = new ArrayDeque<>();
+    private final ArrayDeque<DelayedEvent> queue = new ArrayDeque<>();
     private long delayNanos;
     private long heldBytes;
     private boolean paused;
@@ -35,24 +35,24 @@ public final class DelayLine {
      * @param loop supplies the connection's current event loop; an incoming connection can be moved to another loop
      *     during its handshake
      * @param maxBytes the queued bytes above which reading pauses
-     * @param reading enables or disables reading from the connection
+     * @param setReading enables or disables reading from the connection
      * @param partitioned nothing is delivered while this is true
      */
     public DelayLine(
             Supplier<EventLoop> loop,
             LongSupplier nanoClock,
             long maxBytes,
-            Consumer<Boolean> reading,
+            Consumer<Boolean> setReading,
             BooleanSupplier partitioned) {
         this.partitioned = partitioned;
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.maxBytes = maxBytes;
-        this.reading = reading;
+        this.setReading = setReading;
     }
 
     /** Sets the delay for all later events. Must not be lowered while events are queued. */
-    public void delay(long nanos) {
+    public void setDelay(long nanos) {
         delayNanos = nanos;
     }
 
@@ -72,11 +72,11 @@ public final class DelayLine {
             deliver.run();
             return;
         }
-        queue.add(new Held(nanoClock.getAsLong() + delayNanos, bytes, deliver, discard));
+        queue.add(new DelayedEvent(nanoClock.getAsLong() + delayNanos, bytes, deliver, discard));
         heldBytes += bytes;
         if (heldBytes > maxBytes && !paused) {
             paused = true;
-            reading.accept(false);
+            setReading.accept(false);
         }
         schedule();
     }
@@ -92,7 +92,7 @@ public final class DelayLine {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void schedule() {
-        Held head = queue.peek();
+        DelayedEvent head = queue.peek();
         if (!scheduled && head != null) {
             scheduled = true;
             long waitNanos =
@@ -107,7 +107,7 @@ public final class DelayLine {
             return;
         }
         scheduled = false;
-        Held head = queue.peek();
+        DelayedEvent head = queue.peek();
         while (head != null && head.dueNanos() - nanoClock.getAsLong() <= 0 && !partitioned.getAsBoolean()) {
             queue.remove();
             heldBytes -= head.bytes();
@@ -116,7 +116,7 @@ public final class DelayLine {
         }
         if (paused && heldBytes <= maxBytes / 2) {
             paused = false;
-            reading.accept(true);
+            setReading.accept(true);
         }
         schedule();
     }

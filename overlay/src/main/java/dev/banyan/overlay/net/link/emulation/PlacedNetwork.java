@@ -18,12 +18,12 @@ import java.util.TreeMap;
  */
 public final class PlacedNetwork implements EmulatedNetwork {
     private final LatencyMatrix matrix;
-    private final Map<String, Integer> placeOf;
+    private final Map<String, Integer> matrixIndexByNode;
     private final long uplinkBitsPerSecond;
 
-    private PlacedNetwork(LatencyMatrix matrix, Map<String, Integer> placeOf, long uplinkBitsPerSecond) {
+    private PlacedNetwork(LatencyMatrix matrix, Map<String, Integer> matrixIndexByNode, long uplinkBitsPerSecond) {
         this.matrix = matrix;
-        this.placeOf = placeOf;
+        this.matrixIndexByNode = matrixIndexByNode;
         this.uplinkBitsPerSecond = uplinkBitsPerSecond;
     }
 
@@ -44,16 +44,16 @@ public final class PlacedNetwork implements EmulatedNetwork {
                 .forEach((node, place) -> places.put(
                         node,
                         matrix.indexOf(place)
-                                .orElseThrow(() -> section.bad(
+                                .orElseThrow(() -> section.invalid(
                                         ConfigUtil.joinPath("places", node),
                                         "must be a city in the built-in table, or a name in the latency"
                                                 + " matrix if one is set, was '" + place + "'"))));
-        return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.HIGHEST, "uplink"));
+        return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "uplink"));
     }
 
     /** The round-trip times between the built-in cities, computed on first use and shared by the nodes of a JVM. */
     private static final class Cities {
-        static final LatencyMatrix MATRIX = CityTable.standard().toMatrix();
+        static final LatencyMatrix MATRIX = CityTable.builtIn().toMatrix();
     }
 
     private static LatencyMatrix matrix(Section section) {
@@ -64,19 +64,19 @@ public final class PlacedNetwork implements EmulatedNetwork {
         try {
             return MatrixFile.read(Path.of(file));
         } catch (IllegalArgumentException e) {
-            throw section.bad(
+            throw section.invalid(
                     "matrix",
                     "must be a file with a matrix of round-trip times, was '" + file + "': " + e.getMessage());
         } catch (NoClassDefFoundError e) {
-            throw section.bad(
+            throw section.invalid(
                     "matrix", "must be empty without jackson-dataformat-csv on the class path, was '" + file + "'");
         }
     }
 
     @Override
     public long oneWayNanos(String fromNodeName, String toNodeName) {
-        Integer from = placeOf.get(fromNodeName);
-        Integer to = placeOf.get(toNodeName);
+        Integer from = matrixIndexByNode.get(fromNodeName);
+        Integer to = matrixIndexByNode.get(toNodeName);
         return from == null || to == null ? 0 : matrix.rttNanos(from, to) / 2;
     }
 

@@ -21,7 +21,7 @@ public record Frame(int type, ByteBuf payload) {
      *
      * @param bytes the initial capacity for payload
      */
-    public static ByteBuf begin(ByteBufAllocator allocator, int bytes) {
+    public static ByteBuf allocateHead(ByteBufAllocator allocator, int bytes) {
         return allocator.ioBuffer(HEADER_BYTES + bytes).setIndex(HEADER_BYTES, HEADER_BYTES);
     }
 

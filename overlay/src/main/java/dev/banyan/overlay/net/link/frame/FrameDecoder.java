@@ -25,7 +25,7 @@ public final class FrameDecoder {
     private final Sink sink;
     private FrameRules rules;
     private boolean stopped;
-    private int headerBytes;
+    private int headerBytesRead;
     private int lengthField;
     private int type;
     private int payloadBytes;
@@ -49,14 +49,14 @@ public final class FrameDecoder {
     }
 
     /** Whether the input so far ends within a frame. */
-    public boolean midFrame() {
-        return headerBytes > 0;
+    public boolean isMidFrame() {
+        return headerBytesRead > 0;
     }
 
     /** Discards any incomplete frame and all later input. */
     public void stop() {
         stopped = true;
-        headerBytes = 0;
+        headerBytesRead = 0;
         if (pieces != null) {
             pieces.release();
             pieces = null;
@@ -67,10 +67,10 @@ public final class FrameDecoder {
     public void decode(ByteBufAllocator allocator, ByteBuf in) {
         try {
             while (!stopped && in.isReadable()) {
-                if (headerBytes < Frame.HEADER_BYTES) {
+                if (headerBytesRead < Frame.HEADER_BYTES) {
                     readHeader(in);
                 }
-                if (!stopped && headerBytes == Frame.HEADER_BYTES) {
+                if (!stopped && headerBytesRead == Frame.HEADER_BYTES) {
                     readPayload(allocator, in);
                 }
             }
@@ -80,33 +80,33 @@ public final class FrameDecoder {
     }
 
     private void readHeader(ByteBuf in) {
-        if (headerBytes == 0 && in.readableBytes() >= Frame.HEADER_BYTES) {
+        if (headerBytesRead == 0 && in.readableBytes() >= Frame.HEADER_BYTES) {
             lengthField = in.readInt();
             type = in.readUnsignedByte();
-            headerBytes = Frame.HEADER_BYTES;
+            headerBytesRead = Frame.HEADER_BYTES;
         } else {
-            while (headerBytes < Frame.HEADER_BYTES && in.isReadable()) {
+            while (headerBytesRead < Frame.HEADER_BYTES && in.isReadable()) {
                 int next = in.readUnsignedByte();
-                if (headerBytes < 4) {
+                if (headerBytesRead < 4) {
                     lengthField = lengthField << 8 | next;
                 } else {
                     type = next;
                 }
-                headerBytes++;
+                headerBytesRead++;
             }
         }
-        if (headerBytes >= 4 && lengthField == 0) {
+        if (headerBytesRead >= 4 && lengthField == 0) {
             fault(LinkReason.EMPTY_FRAME, "invalid frame of length 0");
-        } else if (headerBytes == Frame.HEADER_BYTES) {
+        } else if (headerBytesRead == Frame.HEADER_BYTES) {
             checkHeader();
         }
     }
 
     private void checkHeader() {
         long announcedBytes = Integer.toUnsignedLong(lengthField) - 1;
-        int limit = rules.limit(type);
+        int limit = rules.receiveLimit(type);
         if (limit == FrameRules.NOT_ALLOWED || announcedBytes > limit) {
-            LinkReason reason = rules.verdict(lengthField, type);
+            LinkReason reason = rules.rejectionReason(lengthField, type);
             fault(
                     reason,
                     reason == LinkReason.TLS_REQUEST
@@ -134,15 +134,15 @@ public final class FrameDecoder {
                     allocator, payloadBytes, type == FrameTypes.BULK_CHUNK_FIRST && payloadBytes <= contiguousBytesMax);
             pieces = parts;
         }
-        parts.take(in);
-        if (parts.complete()) {
+        parts.readFrom(in);
+        if (parts.isComplete()) {
             pieces = null;
-            emit(parts.payload());
+            emit(parts.takePayload());
         }
     }
 
     private void emit(ByteBuf payload) {
-        headerBytes = 0;
+        headerBytesRead = 0;
         lengthField = 0;
         contiguousBytesMax = Math.max(contiguousBytesMax, payloadBytes);
         rules = rules.after(type);

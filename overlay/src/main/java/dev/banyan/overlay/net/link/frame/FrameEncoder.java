@@ -15,7 +15,7 @@ public final class FrameEncoder {
     }
 
     /** Writes the frame header into the space reserved before the reader index of the payload's first buffer. */
-    public static ByteBuf inFront(ByteBuf head, int type, int payloadBytes) {
+    public static ByteBuf prependHeader(ByteBuf head, int type, int payloadBytes) {
         int begin = head.readerIndex() - Frame.HEADER_BYTES;
         return head.setInt(begin, payloadBytes + 1)
                 .setByte(begin + Integer.BYTES, type)
@@ -23,7 +23,7 @@ public final class FrameEncoder {
     }
 
     /** Encodes a small frame into one buffer by copying the payload, which is neither changed nor released. */
-    public static ByteBuf small(ByteBufAllocator allocator, int type, ByteBuf payload) {
+    public static ByteBuf copyOf(ByteBufAllocator allocator, int type, ByteBuf payload) {
         int bytes = payload.readableBytes();
         return allocator
                 .ioBuffer(Frame.HEADER_BYTES + bytes)
@@ -33,7 +33,7 @@ public final class FrameEncoder {
     }
 
     /** Encodes a frame, header and payload, into one buffer by copying the payload from an array. */
-    public static ByteBuf whole(ByteBufAllocator allocator, int type, byte[] payload) {
+    public static ByteBuf encode(ByteBufAllocator allocator, int type, byte[] payload) {
         return allocator
                 .ioBuffer(Frame.HEADER_BYTES + payload.length)
                 .writeInt(payload.length + 1)
@@ -48,7 +48,7 @@ public final class FrameEncoder {
      *     PONG that answers no PING carries a keep-alive marker, a notice of whether the sender is short of CPU time,
      *     or a count of received bytes with their arrival time
      */
-    public static ByteBuf ping(ByteBufAllocator allocator, int type, long token) {
+    public static ByteBuf pingOrPong(ByteBufAllocator allocator, int type, long token) {
         return header(allocator, type, FrameRules.PING_BYTES)
                 .ensureWritable(FrameRules.PING_BYTES)
                 .writeLong(token);
@@ -56,15 +56,15 @@ public final class FrameEncoder {
 
     /** Encodes a BYE. Its payload is the u8 code of the reason, then the text in UTF-8. */
     public static ByteBuf bye(ByteBufAllocator allocator, LinkReason reason, String text) {
-        byte[] bytes = Texts.cut(text).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = Texts.truncate(text).getBytes(StandardCharsets.UTF_8);
         byte[] payload = new byte[1 + bytes.length];
         payload[0] = (byte) reason.code();
         System.arraycopy(bytes, 0, payload, 1, bytes.length);
-        return whole(allocator, FrameTypes.BYE, payload);
+        return encode(allocator, FrameTypes.BYE, payload);
     }
 
     /** Returns the reason and text of a BYE in human-readable form. */
-    public static String byeText(ByteBuf payload) {
+    public static String decodeBye(ByteBuf payload) {
         if (!payload.isReadable()) {
             return "no reason given";
         }

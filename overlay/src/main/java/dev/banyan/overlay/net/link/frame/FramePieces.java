@@ -7,23 +7,23 @@ import io.netty.buffer.CompositeByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the payload of a frame that arrives in several reads. A piece that fills at least 1/{@value #PIN_FACTOR} of
+ * Assembles the payload of a frame that arrives in several reads. A piece that fills at least 1/{@value #RETAINED_FACTOR_MAX} of
  * its receive buffer is kept as a slice of that buffer. Smaller pieces are copied into a tail buffer; otherwise, a peer
  * that sends one byte at a time could keep a whole receive buffer allocated for each byte.
  *
- * <p>The slices keep at most {@value #PIN_FACTOR} times their own size allocated.
+ * <p>The slices keep at most {@value #RETAINED_FACTOR_MAX} times their own size allocated.
  */
 final class FramePieces {
-    private static final int PIN_FACTOR = 4;
+    private static final int RETAINED_FACTOR_MAX = 4;
     private static final int TAIL_BYTES = 65_536;
 
-    /** The payload size of a 64 KiB chunk with its index. Larger contiguous payloads use {@link BufferPools#aligned}. */
+    /** The payload size of a 64 KiB chunk with its index. Larger contiguous payloads use {@link BufferPools#allocateAligned}. */
     static final int SMALL_CHUNK_BYTES = TAIL_BYTES + Integer.BYTES;
 
     private final ByteBufAllocator allocator;
     private final boolean contiguous;
     private int missingBytes;
-    private @Nullable CompositeByteBuf whole;
+    private @Nullable CompositeByteBuf composite;
     private @Nullable ByteBuf tail;
 
     /** @param contiguous whether to allocate the whole payload at once, and copy all pieces into it */
@@ -34,9 +34,9 @@ final class FramePieces {
     }
 
     /** Reads this frame's bytes from a receive buffer. The caller keeps ownership of the buffer. */
-    void take(ByteBuf in) {
+    void readFrom(ByteBuf in) {
         int bytes = Math.min(missingBytes, in.readableBytes());
-        if (!contiguous && (long) bytes * PIN_FACTOR >= in.capacity()) {
+        if (!contiguous && (long) bytes * RETAINED_FACTOR_MAX >= in.capacity()) {
             append(in.readRetainedSlice(bytes));
             missingBytes -= bytes;
         } else {
@@ -44,31 +44,31 @@ final class FramePieces {
         }
     }
 
-    boolean complete() {
+    boolean isComplete() {
         return missingBytes == 0;
     }
 
     /** Returns the payload, which the caller then owns. Call only once, when the frame is complete. */
-    ByteBuf payload() {
-        if (whole == null && tail != null) {
+    ByteBuf takePayload() {
+        if (composite == null && tail != null) {
             ByteBuf only = tail;
             tail = null;
             return only;
         }
         closeTail();
-        CompositeByteBuf payload = whole;
+        CompositeByteBuf payload = composite;
         if (payload == null) {
             throw new IllegalStateException("an empty payload cannot be split");
         }
-        whole = null;
+        composite = null;
         return payload;
     }
 
     void release() {
         closeTail();
-        if (whole != null) {
-            whole.release();
-            whole = null;
+        if (composite != null) {
+            composite.release();
+            composite = null;
         }
     }
 
@@ -79,7 +79,7 @@ final class FramePieces {
             if (target == null) {
                 int room = contiguous ? missingBytes : Math.min(missingBytes, TAIL_BYTES);
                 target = room > SMALL_CHUNK_BYTES
-                        ? BufferPools.aligned(allocator, room, Integer.BYTES)
+                        ? BufferPools.allocateAligned(allocator, room, Integer.BYTES)
                         : allocator.ioBuffer(room, room);
                 tail = target;
             }
@@ -107,10 +107,10 @@ final class FramePieces {
     }
 
     private void addComponent(ByteBuf part) {
-        CompositeByteBuf target = whole;
+        CompositeByteBuf target = composite;
         if (target == null) {
             target = allocator.compositeBuffer(Integer.MAX_VALUE);
-            whole = target;
+            composite = target;
         }
         target.addComponent(true, part);
     }

@@ -13,7 +13,7 @@ public final class FrameRules {
     public static final int PING_BYTES = 8;
     /** Longest BYE payload in bytes. */
     static final int BYE_LIMIT = 2048;
-    /** Returned by {@link #limit} for a type that is not allowed. */
+    /** Returned by {@link #receiveLimit} for a type that is not allowed. */
     public static final int NOT_ALLOWED = -1;
 
     /** Advice for the operator when only one end uses TLS. */
@@ -77,7 +77,7 @@ public final class FrameRules {
     }
 
     /** Longest payload in bytes of a frame of this type, or {@link #NOT_ALLOWED}. */
-    int limit(int type) {
+    int receiveLimit(int type) {
         return switch (phase) {
             case HELLO -> type == FrameTypes.HELLO ? controlLimit : NOT_ALLOWED;
             case NOTHING -> NOT_ALLOWED;
@@ -94,11 +94,11 @@ public final class FrameRules {
         if (type == FrameTypes.BYE) {
             return BYE_LIMIT;
         }
-        return payloadLimit(type);
+        return higherLayerLimit(type);
     }
 
     /** Longest payload in bytes that a higher layer may send with this type, or {@link #NOT_ALLOWED}. */
-    public int payloadLimit(int type) {
+    public int higherLayerLimit(int type) {
         if (bulk) {
             if (type >= FrameTypes.BULK_CONTROL_FIRST && type <= FrameTypes.BULK_CONTROL_LAST) {
                 return controlLimit;
@@ -122,7 +122,7 @@ public final class FrameRules {
     }
 
     /** Returns the reason for rejecting a frame. Recognises TLS and HTTP by the first bytes of a connection. */
-    LinkReason verdict(int lengthField, int type) {
+    LinkReason rejectionReason(int lengthField, int type) {
         int firstTwoBytes = lengthField >>> 16;
         if ((phase == Phase.HELLO || phase == Phase.ANSWER)
                 && (firstTwoBytes == TLS_HANDSHAKE || firstTwoBytes == TLS_ALERT)) {
@@ -136,6 +136,6 @@ public final class FrameRules {
                 return LinkReason.NOT_BANYAN;
             }
         }
-        return limit(type) == NOT_ALLOWED ? LinkReason.UNEXPECTED_TYPE : LinkReason.OVERSIZED_FRAME;
+        return receiveLimit(type) == NOT_ALLOWED ? LinkReason.UNEXPECTED_TYPE : LinkReason.OVERSIZED_FRAME;
     }
 }

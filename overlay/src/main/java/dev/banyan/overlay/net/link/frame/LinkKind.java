@@ -79,7 +79,7 @@ public sealed interface LinkKind {
         public static final NodeId ANY_NODE = new NodeId("*", 0, "*");
 
         /** Whether {@code actual} is an acceptable peer for a mail link that is addressed to {@code wanted}. */
-        public static boolean reaches(NodeId wanted, NodeId actual) {
+        public static boolean isIntendedPeer(NodeId wanted, NodeId actual) {
             return wanted.equals(ANY_NODE) || wanted.name().equals(actual.name());
         }
 

@@ -86,7 +86,7 @@ public enum LinkReason {
     }
 
     /** Whether this reason results from normal races between correct nodes, so that it causes no warning. */
-    public boolean isRace() {
+    public boolean isBenignRace() {
         return switch (this) {
             case OTHER, NO_RESERVATION, UNKNOWN_TRANSFER, STOPPING, BUSY -> true;
             default -> false;
@@ -102,7 +102,7 @@ public enum LinkReason {
     }
 
     /** Whether one end failed to prove that it belongs to the cluster, or only one end uses TLS. */
-    public boolean isDistrust() {
+    public boolean isTrustFailure() {
         return switch (this) {
             case TLS_REQUEST, NOT_TLS, TLS_FAILED, WRONG_CERTIFICATE, REVOKED -> true;
             default -> false;

@@ -7,13 +7,13 @@ public final class Texts {
 
     private Texts() {}
 
-    public static String cut(String text) {
+    public static String truncate(String text) {
         return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS);
     }
 
     /** Truncates the text and replaces control characters, so that a peer cannot inject lines into the log. */
     public static String printable(String text) {
-        String cut = cut(text);
+        String cut = truncate(text);
         StringBuilder result = new StringBuilder(cut.length());
         cut.codePoints().forEach(c -> result.appendCodePoint(Character.isISOControl(c) ? '?' : c));
         return result.toString();

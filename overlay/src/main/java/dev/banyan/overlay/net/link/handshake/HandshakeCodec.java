@@ -75,7 +75,7 @@ public final class HandshakeCodec {
         map.put("reason", refused.reason().code());
         map.put("min", refused.versions().oldest());
         map.put("max", refused.versions().newest());
-        map.put("text", Texts.cut(refused.text()));
+        map.put("text", Texts.truncate(refused.text()));
         map.put("from", node(refused.from()));
         List<Object> redirects = new ArrayList<>();
         refused.redirects().stream().limit(MAX_REDIRECTS).forEach(redirect -> {
@@ -118,14 +118,14 @@ public final class HandshakeCodec {
         List<Redirect> redirects = new ArrayList<>();
         List<?> array = map.get("redirects") instanceof List<?> list ? list : List.of();
         if (array.size() > MAX_REDIRECTS) {
-            throw bad(array.size() + " redirects; at most " + MAX_REDIRECTS + " are allowed");
+            throw badHandshake(array.size() + " redirects; at most " + MAX_REDIRECTS + " are allowed");
         }
         for (Object element : array) {
-            Map<?, ?> entry = fields(element);
+            Map<?, ?> entry = mapOrEmpty(element);
             redirects.add(new Redirect(node(entry, "node"), text(entry, "data", MAX_NAME_CHARS)));
         }
         String text = Texts.printable(map.get("text") instanceof String given ? given : "");
-        WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNTOLD;
+        WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNANNOUNCED;
         return new Refused(LinkReason.ofCode(number(map, "reason")), text, node(map, "from"), versions, redirects);
     }
 
@@ -133,7 +133,7 @@ public final class HandshakeCodec {
         int min = number(map, "min");
         int max = number(map, "max");
         if (min < 0 || max < min) {
-            throw bad("invalid version range " + min + " to " + max);
+            throw badHandshake("invalid version range " + min + " to " + max);
         }
         return new WireVersions(min, max);
     }
@@ -145,15 +145,15 @@ public final class HandshakeCodec {
         } catch (IOException | RuntimeException e) {
             // The parser may throw any exception on hostile input. Such an exception is the peer's fault, not a local
             // bug.
-            throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
+            throw badHandshake("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
         }
         if (!(value instanceof Map<?, ?> map)) {
-            throw bad("not a CBOR map");
+            throw badHandshake("not a CBOR map");
         }
         return map;
     }
 
-    private static Map<?, ?> fields(@Nullable Object value) {
+    private static Map<?, ?> mapOrEmpty(@Nullable Object value) {
         return value instanceof Map<?, ?> map ? map : Map.of();
     }
 
@@ -166,10 +166,10 @@ public final class HandshakeCodec {
     }
 
     private static NodeId node(Map<?, ?> map, String field) throws HandshakeException {
-        Map<?, ?> node = fields(map.get(field));
+        Map<?, ?> node = mapOrEmpty(map.get(field));
         String name = text(node, "name", MAX_NAME_CHARS);
         if (!(node.get("incarnation") instanceof Long incarnation) || incarnation < 0) {
-            throw bad("field '" + field + ".incarnation' is not a non-negative number");
+            throw badHandshake("field '" + field + ".incarnation' is not a non-negative number");
         }
         return new NodeId(name, incarnation, text(node, "address", MAX_NAME_CHARS));
     }
@@ -181,13 +181,13 @@ public final class HandshakeCodec {
             case "bulk" -> new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
             case "repair" -> new LinkKind.Repair();
             case "mail" -> new LinkKind.Mail();
-            default -> throw bad("unknown link kind '" + Texts.printable(kind) + "'");
+            default -> throw badHandshake("unknown link kind '" + Texts.printable(kind) + "'");
         };
     }
 
     private static LinkKind treeKind(Map<?, ?> map) throws HandshakeException {
         if (!(map.get("reservation") instanceof Long reservation)) {
-            throw bad("field 'reservation' is not a number");
+            throw badHandshake("field 'reservation' is not a number");
         }
         return new LinkKind.Tree(
                 reservation, map.containsKey("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
@@ -195,22 +195,22 @@ public final class HandshakeCodec {
 
     private static int number(Map<?, ?> map, String field) throws HandshakeException {
         if (!(map.get(field) instanceof Long value) || value != value.intValue()) {
-            throw bad("field '" + field + "' is not a number");
+            throw badHandshake("field '" + field + "' is not a number");
         }
         return value.intValue();
     }
 
     private static String text(Map<?, ?> map, String field, int maxChars) throws HandshakeException {
         if (!(map.get(field) instanceof String value) || value.isBlank()) {
-            throw bad("field '" + field + "' is not a string");
+            throw badHandshake("field '" + field + "' is not a string");
         }
         if (value.length() > maxChars) {
-            throw bad("field '" + field + "' is longer than " + maxChars + " characters");
+            throw badHandshake("field '" + field + "' is longer than " + maxChars + " characters");
         }
         return Texts.printable(value);
     }
 
-    private static HandshakeException bad(String message) {
+    private static HandshakeException badHandshake(String message) {
         return new HandshakeException(LinkReason.BAD_HANDSHAKE, message);
     }
 

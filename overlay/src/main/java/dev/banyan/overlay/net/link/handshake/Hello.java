@@ -21,7 +21,7 @@ public record Hello(
 
     /** Whether the dialler intends to reach {@code node}. */
     public boolean isFor(NodeId node) {
-        return isMail() ? LinkKind.Mail.reaches(to, node) : Identity.sameIncarnation(to, node);
+        return isMail() ? LinkKind.Mail.isIntendedPeer(to, node) : Identity.sameIncarnation(to, node);
     }
 
     /** The protocol versions that the dialler supports. */

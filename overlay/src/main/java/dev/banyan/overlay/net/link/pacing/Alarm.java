@@ -36,7 +36,7 @@ public final class Alarm {
      * Schedules the alarm for {@code nanos}, unless an earlier deadline is set. A past deadline fires without delay;
      * {@link TreeProtocol#NEVER} has no effect.
      */
-    public void at(long nanos) {
+    public void fireBy(long nanos) {
         if (nanos >= dueNanos) {
             return;
         }

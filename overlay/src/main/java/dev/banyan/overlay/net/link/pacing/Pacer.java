@@ -27,7 +27,7 @@ public final class Pacer {
     private final LongSupplier nanoClock;
     private final PacerCore<Sender> core;
     private final Alarm wake;
-    private final AtomicLong passedBytes = new AtomicLong();
+    private final AtomicLong unpacedBytes = new AtomicLong();
     private volatile long bitsPerSecond;
     private volatile boolean throttling;
     private boolean granting;
@@ -54,7 +54,7 @@ public final class Pacer {
     public void rate(long newBitsPerSecond) {
         bitsPerSecond = newBitsPerSecond;
         onLoop(loop, () -> {
-            core.rate(newBitsPerSecond, nanoClock.getAsLong());
+            core.setRate(newBitsPerSecond, nanoClock.getAsLong());
             wake.cancel();
             grantDue();
         });
@@ -69,9 +69,9 @@ public final class Pacer {
     }
 
     /** Reports bytes that were sent without a grant. They count against the limit, leaving less for the grants. */
-    public void passed(long bytes) {
+    public void chargeUnpaced(long bytes) {
         if (bitsPerSecond > 0) {
-            passedBytes.addAndGet(bytes);
+            unpacedBytes.addAndGet(bytes);
         }
     }
 
@@ -85,7 +85,7 @@ public final class Pacer {
             return;
         }
         granting = true;
-        core.passed(passedBytes.getAndSet(0), nanoClock.getAsLong());
+        core.chargeUnpaced(unpacedBytes.getAndSet(0), nanoClock.getAsLong());
         PacerCore.Grant<Sender> grant = core.next(nanoClock.getAsLong());
         while (grant != null) {
             Sender sender = grant.sender();
@@ -98,7 +98,7 @@ public final class Pacer {
         long wait = core.waitNanos(now);
         throttling = wait >= 0;
         if (wait >= 0) {
-            wake.at(now + wait);
+            wake.fireBy(now + wait);
         }
     }
 

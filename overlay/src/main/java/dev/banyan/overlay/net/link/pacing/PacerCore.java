@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A token bucket that shares a rate among senders. Requests are granted round-robin in small quanta, so senders that
  * always have data get shares in proportion to their weights. <em>Unpaced</em> traffic is sent without a grant, and is charged afterwards with
- * {@link #passed}. Performs no I/O; not thread-safe.
+ * {@link #chargeUnpaced}. Performs no I/O; not thread-safe.
  *
  * <p>The <em>debt</em> is the time still needed to transmit, at this rate, the bytes granted or charged so far. The
  * next grant is due when the debt reaches zero, or earlier if unpaced traffic would otherwise starve the senders
@@ -36,14 +36,14 @@ final class PacerCore<T> {
     private static final int FORCED_GRANT_FACTOR = 20;
 
     /** The outstanding bytes of each sender, in round-robin order: after a grant, a sender moves to the end. */
-    private final LinkedHashMap<T, Integer> wanted = new LinkedHashMap<>();
+    private final LinkedHashMap<T, Integer> outstanding = new LinkedHashMap<>();
 
     private final long burstNanos;
     private final ToIntFunction<T> weights;
     private long bitsPerSecond;
     private double debtEndNanos;
-    /** The time of the last call of {@link #passed}. */
-    private double passedNanos;
+    /** The time of the last call of {@link #chargeUnpaced}. */
+    private double lastChargeNanos;
     /** The time at which the next grant is due regardless of the debt. */
     private double forcedGrantNanos;
 
@@ -63,7 +63,7 @@ final class PacerCore<T> {
     }
 
     /** Changes the rate for all later grants. The debt from earlier grants is paid off at the new rate. */
-    void rate(long newBitsPerSecond, long nowNanos) {
+    void setRate(long newBitsPerSecond, long nowNanos) {
         double now = nowNanos - epochNanos;
         double debtNanos = Math.max(0, debtEndNanos - now);
         debtEndNanos = now
@@ -86,17 +86,17 @@ final class PacerCore<T> {
 
     /** Adds to a sender's outstanding bytes. A sender that had none joins the end of the queue. */
     void request(T sender, int bytes) {
-        wanted.merge(sender, bytes, Integer::sum);
+        outstanding.merge(sender, bytes, Integer::sum);
     }
 
     /** Charges the unpaced bytes sent since the last call. Paced senders keep at least a twentieth of the rate. */
-    void passed(long bytes, long nowNanos) {
+    void chargeUnpaced(long bytes, long nowNanos) {
         double now = nowNanos - epochNanos;
         if (bitsPerSecond > 0) {
-            double after = Math.max(debtEndNanos, passedNanos - burstNanos) + transmissionNanos(bytes);
+            double after = Math.max(debtEndNanos, lastChargeNanos - burstNanos) + transmissionNanos(bytes);
             debtEndNanos = Math.max(debtEndNanos, Math.min(after, now + DEBT_NANOS_MAX));
         }
-        passedNanos = now;
+        lastChargeNanos = now;
     }
 
     private double transmissionNanos(long bytes) {
@@ -105,24 +105,24 @@ final class PacerCore<T> {
 
     /** Removes a sender's outstanding request. */
     void cancel(T sender) {
-        wanted.remove(sender);
+        outstanding.remove(sender);
     }
 
     /** Returns the next grant, of at most one quantum, or null if none is due. */
     @Nullable
     Grant<T> next(long nowNanos) {
         double now = nowNanos - epochNanos;
-        if (wanted.isEmpty() || nextNanos() > now) {
+        if (outstanding.isEmpty() || nextGrantNanos() > now) {
             return null;
         }
-        Iterator<Map.Entry<T, Integer>> turns = wanted.entrySet().iterator();
+        Iterator<Map.Entry<T, Integer>> turns = outstanding.entrySet().iterator();
         Map.Entry<T, Integer> turn = turns.next();
         turns.remove();
         T sender = turn.getKey();
         int wants = turn.getValue();
         int bytes = Math.min(wants, quantum(weights.applyAsInt(sender)));
         if (wants > bytes) {
-            wanted.put(sender, wants - bytes);
+            outstanding.put(sender, wants - bytes);
         }
         if (bitsPerSecond > 0) {
             debtEndNanos = Math.max(debtEndNanos, now - burstNanos) + transmissionNanos(bytes);
@@ -133,13 +133,13 @@ final class PacerCore<T> {
 
     /** The time until {@link #next} has a grant, in nanoseconds; negative if there are no requests. */
     long waitNanos(long nowNanos) {
-        if (wanted.isEmpty()) {
+        if (outstanding.isEmpty()) {
             return -1;
         }
-        return Math.max(0, (long) Math.ceil(nextNanos() - (nowNanos - epochNanos)));
+        return Math.max(0, (long) Math.ceil(nextGrantNanos() - (nowNanos - epochNanos)));
     }
 
-    private double nextNanos() {
+    private double nextGrantNanos() {
         return Math.min(debtEndNanos, forcedGrantNanos);
     }
 }

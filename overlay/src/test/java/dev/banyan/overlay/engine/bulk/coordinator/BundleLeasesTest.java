@@ -28,7 +28,8 @@ class BundleLeasesTest extends OneDirectory {
         return new Bundle(
                 Bundle.scopeOf(Site.NONE),
                 IntStream.range(from, to)
-                        .mapToObj(index -> new Bundle.Part(Sha256.of(new byte[index]), (int) Bundle.PART_BYTES_MAX))
+                        .mapToObj(index ->
+                                new Bundle.Part(Sha256.prefixedHex(new byte[index]), (int) Bundle.PART_BYTES_MAX))
                         .toList());
     }
 
@@ -45,7 +46,7 @@ class BundleLeasesTest extends OneDirectory {
     private CachesSearched lookUp(String key) {
         long number = claim(key, CHILD).sentTo(X, ContentSought.class).get(0).lookup();
         CachesSearched response = new CachesSearched(key, number, YES);
-        told(directory.lacksAllParts(nowNanos, key)).from(CHILD, response);
+        told(directory.noBundlePartsFound(nowNanos, key)).from(CHILD, response);
         return response;
     }
 
@@ -81,7 +82,7 @@ class BundleLeasesTest extends OneDirectory {
     @Test
     void aSilentHolderLosesTheParts() {
         lease();
-        after(FetchLeases.STALL.toMillis());
+        after(FetchLeases.STALL_TIMEOUT.toMillis());
         assertThat(claim(PART, X).sentTo(X, ContentSought.class)).hasSize(1);
     }
 
@@ -129,7 +130,7 @@ class BundleLeasesTest extends OneDirectory {
         for (CachesSearched response :
                 List.of(new CachesSearched(KEY, 1, Optional.empty()), new CachesSearched(KEY, 2, YES))) {
             from(PARENT, new ContentSought(KEY, response.lookup(), Optional.empty()));
-            told(directory.lacksAllParts(nowNanos, KEY));
+            told(directory.noBundlePartsFound(nowNanos, KEY));
             assertThat(from(CHILD, response).sentTo(PARENT)).containsExactly(response);
         }
     }

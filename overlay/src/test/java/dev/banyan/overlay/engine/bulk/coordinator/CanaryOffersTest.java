@@ -133,7 +133,7 @@ class CanaryOffersTest extends OneDirectory {
 
     @Test
     void aCanaryEndsAnOfferThatItsRecipientsCannotOrder() {
-        send(file(SELF, 1).as("app", TransferKind.File.UNORDERED)).send(file(SELF, 2, "x"));
+        send(file(SELF, 1).withNameAndKind("app", TransferKind.File.UNORDERED)).send(file(SELF, 2, "x"));
 
         assertThat(running.values()).containsExactly(file(SELF, 2, "x"));
     }

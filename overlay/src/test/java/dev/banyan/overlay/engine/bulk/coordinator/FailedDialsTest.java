@@ -21,14 +21,15 @@ class FailedDialsTest {
     private static RosterMember member(String name, String site) {
         NodeId id = NodeId.edge(name, 1, name + ":7360");
         return new RosterMember(
-                new Member(id, new Rank(0, 1, id), 4, id.displayAddress()).in(Site.labelled(site)), Optional.empty());
+                new Member(id, new Rank(0, 1, id), 4, id.displayAddress()).withSite(Site.labelled(site)),
+                Optional.empty());
     }
 
     /** A failure is news only if it is not known. */
     private boolean isKnownAfter(Duration time, RosterMember peer) {
-        dials.reported(one, peer, false, false, 0);
+        dials.recordOutcome(one, peer, false, false, 0);
         dials.expire(time.toNanos());
-        return !dials.reported(one, peer, false, false, time.toNanos());
+        return !dials.recordOutcome(one, peer, false, false, time.toNanos());
     }
 
     @Test
@@ -41,19 +42,19 @@ class FailedDialsTest {
 
     @Test
     void theFailureOfAnIsolatedMemberIsKeptForAnHour() {
-        dials.reported(one, sameSite, false, true, 0);
+        dials.recordOutcome(one, sameSite, false, true, 0);
         dials.expire(Duration.ofMinutes(59).toNanos());
 
-        assertThat(dials.reported(one, sameSite, false, true, 0)).isFalse();
+        assertThat(dials.recordOutcome(one, sameSite, false, true, 0)).isFalse();
     }
 
     @Test
     void aSuccessfulDialOrAnOutageOfEitherEndWithdrawsAFailure() {
-        dials.reported(one, otherSite, false, false, 0);
-        assertThat(dials.reported(one, otherSite, true, false, 0)).isTrue();
-        assertThat(dials.reported(one, otherSite, false, false, 0)).isTrue();
+        dials.recordOutcome(one, otherSite, false, false, 0);
+        assertThat(dials.recordOutcome(one, otherSite, true, false, 0)).isTrue();
+        assertThat(dials.recordOutcome(one, otherSite, false, false, 0)).isTrue();
 
         dials.forget(Set.of(otherSite.id()));
-        assertThat(dials.reported(one, otherSite, false, false, 0)).isTrue();
+        assertThat(dials.recordOutcome(one, otherSite, false, false, 0)).isTrue();
     }
 }

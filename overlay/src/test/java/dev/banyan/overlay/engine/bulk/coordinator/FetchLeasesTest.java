@@ -38,7 +38,7 @@ class FetchLeasesTest extends OneDirectory {
         assertThat(grantees()).isEmpty();
         CachesSearched response =
                 new CachesSearched(key, sentTo(X, ContentSought.class).get(0).lookup(), Optional.empty());
-        told(directory.lookedUp(nowNanos, key, false)).from(CHILD, response);
+        told(directory.cacheSearched(nowNanos, key, false)).from(CHILD, response);
         return response;
     }
 
@@ -49,7 +49,7 @@ class FetchLeasesTest extends OneDirectory {
     }
 
     private static TransferHeader downloadBy(NodeId source) {
-        return Fixtures.header(source, 1000).as("file", new TransferKind.Fetched(new OriginFetch(KEY, 1)));
+        return Fixtures.header(source, 1000).withNameAndKind("file", new TransferKind.Fetched(new OriginFetch(KEY, 1)));
     }
 
     @Test
@@ -97,7 +97,7 @@ class FetchLeasesTest extends OneDirectory {
     void aStarvedRootWaitsLongerForReportsBeforeItReassignsALease() {
         becomeRoot();
         from(X, lookUp(KEY));
-        directory.starved(true);
+        directory.setStarved(true);
 
         after(10_000).from(X, new ClaimFetch(KEY, X, 0, false, Optional.empty()));
         assertThat(sentTo(X)).isEmpty();
@@ -151,7 +151,7 @@ class FetchLeasesTest extends OneDirectory {
     void theClaimantDownloadsIfTheKeeperNeverOffersTheContent() {
         becomeRoot();
         lookUp(KEY);
-        from(X, new ContentKept(KEY, X, Optional.empty())).after(FetchLeases.STALL.toMillis());
+        from(X, new ContentKept(KEY, X, Optional.empty())).after(FetchLeases.STALL_TIMEOUT.toMillis());
         claim(KEY);
         assertThat(grantees()).containsExactly(CHILD);
     }
@@ -164,7 +164,7 @@ class FetchLeasesTest extends OneDirectory {
         assertThat(grantees()).isEmpty();
         after(1);
         assertThat(grantees()).containsExactly(CHILD);
-        after(FetchLeases.STALL.toMillis() - 100);
+        after(FetchLeases.STALL_TIMEOUT.toMillis() - 100);
         lookUp(KEY);
         assertThat(grantees()).containsExactly(CHILD);
         from(X, new ContentKept(KEY, X, Optional.empty()));
@@ -175,7 +175,7 @@ class FetchLeasesTest extends OneDirectory {
     void aBusyKeeperIsAwaitedIfTheGroupHasHadTheContent() {
         becomeRoot();
         from(X, lookUp("first"));
-        send(OWN.as("content", new TransferKind.Fetched(new OriginFetch(KEY, 1))))
+        send(OWN.withNameAndKind("content", new TransferKind.Fetched(new OriginFetch(KEY, 1))))
                 .end(OWN.id(), "evicted");
         lookUp(KEY);
         for (int i = 0; i < 20; i++) {
@@ -198,7 +198,7 @@ class FetchLeasesTest extends OneDirectory {
     @Test
     void aLookupThatEndsBecauseTheRootIsCutOffGrantsNoLease() {
         becomeRoot();
-        told(directory.want(nowNanos, KEY, true)).told(directory.lookedUp(nowNanos, KEY, false));
+        told(directory.want(nowNanos, KEY, true)).told(directory.cacheSearched(nowNanos, KEY, false));
 
         neighbourDown(X).neighbourDown(CHILD);
 
@@ -213,28 +213,28 @@ class FetchLeasesTest extends OneDirectory {
                 .after(10_000);
         from(CHILD, new FetchProgressed(KEY, CHILD, 1, true)).neighbourDown(CHILD);
 
-        assertThat(told(directory.want(nowNanos, KEY, true)).effects(CoordinatorEffect.LookInStore.class))
+        assertThat(told(directory.want(nowNanos, KEY, true)).effects(CoordinatorEffect.SearchCache.class))
                 .isEmpty();
-        assertThat(told(directory.want(nowNanos, "new", true)).effects(CoordinatorEffect.LookInStore.class))
+        assertThat(told(directory.want(nowNanos, "new", true)).effects(CoordinatorEffect.SearchCache.class))
                 .hasSize(1);
     }
 
     @Test
     void aMinorityThatWasStarvedWaitsTwiceAsLong() {
-        directory.starved(true);
+        directory.setStarved(true);
         group(SELF, PARENT).membersAttached(members()).told(directory.want(nowNanos, KEY, true));
-        directory.starved(false);
+        directory.setStarved(false);
 
-        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.LookInStore.class))
+        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.SearchCache.class))
                 .isEmpty();
-        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.LookInStore.class))
+        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.SearchCache.class))
                 .hasSize(1);
     }
 
     @Test
     void aRelayRespondsAfterItsSubtree() {
         neighbours().from(PARENT, new ContentSought(KEY, 7, Optional.empty()));
-        assertThat(told(directory.lookedUp(nowNanos, KEY, false)).sentTo(PARENT))
+        assertThat(told(directory.cacheSearched(nowNanos, KEY, false)).sentTo(PARENT))
                 .isEmpty();
         assertThat(from(CHILD, new CachesSearched(KEY, 7, Optional.empty())).sentTo(PARENT))
                 .containsExactly(new CachesSearched(KEY, 7, Optional.empty()));
@@ -242,8 +242,8 @@ class FetchLeasesTest extends OneDirectory {
 
     @Test
     void aKeeperReportsItsOfferAsCompleteSoThatItDoesNotCountAsStalled() {
-        neighbours().send(OWN.as("content", new TransferKind.Fetched(new OriginFetch(KEY, 3))));
-        assertThat(told(directory.fetched(nowNanos, KEY)).sentTo(PARENT))
+        neighbours().send(OWN.withNameAndKind("content", new TransferKind.Fetched(new OriginFetch(KEY, 3))));
+        assertThat(told(directory.downloadCompleted(nowNanos, KEY)).sentTo(PARENT))
                 .contains(new FetchProgressed(KEY, SELF, 3, true));
     }
 }

@@ -25,14 +25,14 @@ class GracefulLeaveTest extends OneDirectory {
         localState(header.id(), new MemberState.Verified());
     }
 
-    private List<CoordinatorEffect.MayLeave> mayLeave() {
-        return effects(CoordinatorEffect.MayLeave.class);
+    private List<CoordinatorEffect.ReadyToLeave> mayLeave() {
+        return effects(CoordinatorEffect.ReadyToLeave.class);
     }
 
     @Test
     void whoHasNothingToSayLeavesAtOnce() {
         leave();
-        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.MayLeave(List.of()));
+        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.ReadyToLeave(List.of()));
         leave();
         assertThat(mayLeave()).as("said once").isEmpty();
         assertThat(directory.nextWakeNanos()).isEqualTo(Long.MAX_VALUE);
@@ -49,7 +49,7 @@ class GracefulLeaveTest extends OneDirectory {
                         results(FOREIGN.id(), false, new ResultEntry(SELF, 2, new MemberState.Verified()), left(SELF)));
         assertThat(mayLeave()).isEmpty();
         from(PARENT, results(FOREIGN.id(), false, left(SELF)));
-        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.MayLeave(List.of()));
+        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.ReadyToLeave(List.of()));
         assertThat(sentTo(PARENT)).isEmpty();
     }
 
@@ -81,7 +81,7 @@ class GracefulLeaveTest extends OneDirectory {
         assertThat(mayLeave()).isEmpty();
         assertThat(directory.nextWakeNanos()).isLessThanOrEqualTo(nowNanos + Fixtures.MILLI);
         after(1);
-        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.MayLeave(List.of(FOREIGN.id())));
+        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.ReadyToLeave(List.of(FOREIGN.id())));
     }
 
     @Test
@@ -95,7 +95,7 @@ class GracefulLeaveTest extends OneDirectory {
                 .containsExactly(
                         results(FOREIGN.id(), false, new ResultEntry(SELF, 2, new MemberState.Verified()), left(SELF)));
         from(X, results(FOREIGN.id(), false, left(SELF)));
-        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.MayLeave(List.of()));
+        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.ReadyToLeave(List.of()));
     }
 
     @Test
@@ -190,6 +190,6 @@ class GracefulLeaveTest extends OneDirectory {
         assertThat(mayLeave()).isEmpty();
         neighbourUp(X, LinkRole.PARENT).from(X, announce(FOREIGN, false));
         from(X, results(FOREIGN.id(), false, left(SELF)));
-        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.MayLeave(List.of()));
+        assertThat(mayLeave()).containsExactly(new CoordinatorEffect.ReadyToLeave(List.of()));
     }
 }

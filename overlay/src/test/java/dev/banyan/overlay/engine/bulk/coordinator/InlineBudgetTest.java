@@ -11,16 +11,18 @@ class InlineBudgetTest {
 
     @Test
     void takesNoMoreThanItsBytesInASecond() {
-        assertThat(budget.take(-5 * SECOND, 600)).isTrue();
-        assertThat(budget.take(-5 * SECOND + 1, 401)).isFalse();
-        assertThat(budget.take(-5 * SECOND + 2, 400)).as("what still fits").isTrue();
-        assertThat(budget.take(-4 * SECOND - 1, 1)).isFalse();
-        assertThat(budget.take(-4 * SECOND, 1000)).as("a second later").isTrue();
+        assertThat(budget.tryAcquire(-5 * SECOND, 600)).isTrue();
+        assertThat(budget.tryAcquire(-5 * SECOND + 1, 401)).isFalse();
+        assertThat(budget.tryAcquire(-5 * SECOND + 2, 400))
+                .as("what still fits")
+                .isTrue();
+        assertThat(budget.tryAcquire(-4 * SECOND - 1, 1)).isFalse();
+        assertThat(budget.tryAcquire(-4 * SECOND, 1000)).as("a second later").isTrue();
     }
 
     @Test
     void takesNothingLargerThanItself() {
-        assertThat(budget.take(0, 1001)).isFalse();
-        assertThat(budget.take(0, 1000)).isTrue();
+        assertThat(budget.tryAcquire(0, 1001)).isFalse();
+        assertThat(budget.tryAcquire(0, 1000)).isTrue();
     }
 }

@@ -116,7 +116,7 @@ class MemberResultsTest extends OneDirectory {
     void waitsForTheHookOfAMemberThatHasTheFile() {
         neighbours().send(OWN);
         from(PARENT, results(OWN.id(), false, entry(X, 0, new MemberState.Waiting())));
-        from(PARENT, results(OWN.id(), true, entry(X, 1, withHook(HookRun.UNDER_WAY))));
+        from(PARENT, results(OWN.id(), true, entry(X, 1, withHook(HookRun.IN_PROGRESS))));
         after(60_000);
         assertThat(own().summary()).isEqualTo("1 of 1 verified");
         assertThat(own().complete()).isFalse();
@@ -130,7 +130,7 @@ class MemberResultsTest extends OneDirectory {
     void aMemberThatDiesWhileItsHookRunsHasTheFileAndNoHookThatWorked() {
         neighbours().send(OWN);
         from(PARENT, results(OWN.id(), false, entry(X, 0, new MemberState.Waiting())));
-        from(PARENT, results(OWN.id(), true, entry(X, 1, withHook(HookRun.UNDER_WAY))));
+        from(PARENT, results(OWN.id(), true, entry(X, 1, withHook(HookRun.IN_PROGRESS))));
         from(PARENT, results(OWN.id(), false, entry(X, 0, new MemberState.Gone())));
         assertThat(own().complete()).isTrue();
         assertThat(own().verified()).containsExactly(X);
@@ -292,7 +292,7 @@ class MemberResultsTest extends OneDirectory {
         from(CHILD, results(stream.id(), false, entry(X, 1, new MemberState.Receiving(5))));
         roster(List.of(), List.of(X));
         after(20_000);
-        directory.streamEnded(nowNanos, stream.id());
+        directory.pipedInputEnded(nowNanos, stream.id());
         assertThat(own().complete()).isFalse();
         after(4_999);
         assertThat(own().complete()).isFalse();
@@ -309,7 +309,7 @@ class MemberResultsTest extends OneDirectory {
         send(stream);
         from(CHILD, results(stream.id(), false, entry(X, 1, new MemberState.Receiving(5))));
         roster(List.of(), List.of(X));
-        directory.streamEnded(nowNanos, stream.id());
+        directory.pipedInputEnded(nowNanos, stream.id());
         after(5_000);
         assertThat(own().complete()).isTrue();
         assertThat(own().unverified()).containsExactly(entry(X, 0, new MemberState.Gone()));

@@ -12,7 +12,7 @@ public final class NeighboursOnly implements GroupView {
     Presence presence = Presence.JOINING;
 
     @Override
-    public int missingCount() {
+    public int disconnectedDescendantCount() {
         return 0;
     }
 
@@ -22,7 +22,7 @@ public final class NeighboursOnly implements GroupView {
     }
 
     @Override
-    public List<NodeId> recentMembers() {
+    public List<NodeId> recentlyJoinedMembers() {
         return recent;
     }
 

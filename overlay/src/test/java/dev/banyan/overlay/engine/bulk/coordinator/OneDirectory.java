@@ -116,7 +116,7 @@ public abstract class OneDirectory {
         return told(directory.bulkLinkOpened(nowNanos, id, peer));
     }
 
-    OneDirectory bulkLinkClosed(TransferId id, NodeId peer, TransferCoordinator.Closing closing) {
+    OneDirectory bulkLinkClosed(TransferId id, NodeId peer, TransferCoordinator.BulkLinkCloseReason closing) {
         return told(directory.bulkLinkClosed(nowNanos, id, peer, closing));
     }
 
@@ -129,15 +129,15 @@ public abstract class OneDirectory {
     }
 
     OneDirectory localState(TransferId id, MemberState state) {
-        return told(directory.localState(nowNanos, id, state));
+        return told(directory.localStateChanged(nowNanos, id, state));
     }
 
     OneDirectory measured(TransferId id, AccessRate rate) {
-        return told(directory.measured(nowNanos, id, rate));
+        return told(directory.ratesMeasured(nowNanos, id, rate));
     }
 
     OneDirectory upLimited(long bitsPerSecond) {
-        return told(directory.upLimited(nowNanos, bitsPerSecond));
+        return told(directory.setUploadLimit(nowNanos, bitsPerSecond));
     }
 
     OneDirectory group(NodeId... members) {
@@ -162,7 +162,7 @@ public abstract class OneDirectory {
     }
 
     OneDirectory limit(TransferId id, long bitsPerSecond) {
-        return told(directory.limit(nowNanos, id, bitsPerSecond));
+        return told(directory.setRateLimit(nowNanos, id, bitsPerSecond));
     }
 
     OneDirectory end(TransferId id, String reason) {

@@ -113,9 +113,9 @@ class PlanningTest extends OneDirectory {
     void partsOfAPlanThatDifferInItsSizeMakeNone() {
         announced().from(PARENT, plan(1, 0, 2, seat(SOURCE, -1, -1)));
         from(PARENT, plan(1, 1, 1000, seat(SELF, 999, 999)));
-        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).isEmpty();
         from(PARENT, plan(1, 1, 2, seat(SELF, 0, 0)));
-        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).hasSize(1);
     }
 
     @Test
@@ -136,7 +136,7 @@ class PlanningTest extends OneDirectory {
 
     @Test
     void aStarvedRootReplacesItsPlanLessOften() {
-        directory.starved(true);
+        directory.setStarved(true);
         neighbourUp(CHILD, LinkRole.CHILD);
         membersAttached(children(CHILD, FAR));
         send(OWN_STRIPED);
@@ -153,9 +153,9 @@ class PlanningTest extends OneDirectory {
     @Test
     void dialsTheParentsThatThePlanNamesBesidesItsTreeNeighbours() {
         announced().from(PARENT, fourSeats(1));
-        assertThat(effects(CoordinatorEffect.Planned.class))
-                .containsExactly(
-                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(
+                        STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
                 .containsExactly(new CoordinatorEffect.OpenBulkLink(STRIPED.id(), FAR, Optional.of("far:7001")));
     }
@@ -168,7 +168,7 @@ class PlanningTest extends OneDirectory {
                         PARENT,
                         plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3), seat(SELF, 1, 3), seat(FAR, 2, 0)));
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
-        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).hasSize(1);
     }
 
     @Test
@@ -178,11 +178,11 @@ class PlanningTest extends OneDirectory {
         from(PARENT, second);
         assertThat(plansTo(CHILD)).containsExactly(second);
         assertThat(plansTo(PARENT)).isEmpty();
-        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).isEmpty();
         from(CHILD, second);
         assertThat(plansTo(PARENT)).as("the same part again").isEmpty();
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3)));
-        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).hasSize(1);
     }
 
     @Test
@@ -191,7 +191,7 @@ class PlanningTest extends OneDirectory {
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1), seat(PARENT, 0)));
         assertThat(last).isEmpty();
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3)));
-        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).hasSize(1);
     }
 
     private PlanningTest measured(AccessRate rate) {
@@ -321,7 +321,7 @@ class PlanningTest extends OneDirectory {
     }
 
     /** Stripe 1 goes from the source by "far" to the parent, which passes on stripe 0, to "other" and to this node. */
-    private OneDirectory orphaned(TransferCoordinator.Closing closing) {
+    private OneDirectory orphaned(TransferCoordinator.BulkLinkCloseReason closing) {
         NodeId other = Fixtures.node("other");
         announced()
                 .from(
@@ -341,24 +341,24 @@ class PlanningTest extends OneDirectory {
 
     @Test
     void whoHasLostThePlannedParentOfAStripeTakesItFromItsBackup() {
-        orphaned(TransferCoordinator.Closing.LOST);
-        assertThat(effects(CoordinatorEffect.Planned.class))
-                .containsExactly(
-                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(PARENT))));
-        bulkLinkClosed(STRIPED.id(), PARENT, TransferCoordinator.Closing.LOST);
-        assertThat(effects(CoordinatorEffect.Planned.class))
-                .containsExactly(
-                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(SOURCE), Optional.of(SOURCE))));
+        orphaned(TransferCoordinator.BulkLinkCloseReason.LOST);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(
+                        STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(PARENT))));
+        bulkLinkClosed(STRIPED.id(), PARENT, TransferCoordinator.BulkLinkCloseReason.LOST);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(
+                        STRIPED.id(), List.of(Optional.of(SOURCE), Optional.of(SOURCE))));
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
                 .contains(new CoordinatorEffect.OpenBulkLink(STRIPED.id(), SOURCE, Optional.of("source:7001")));
     }
 
     @Test
     void aParentThatIsFoundAgainIsTheParentAgain() {
-        orphaned(TransferCoordinator.Closing.LOST).bulkLinkOpened(STRIPED.id(), FAR);
-        assertThat(effects(CoordinatorEffect.Planned.class))
-                .containsExactly(
-                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
+        orphaned(TransferCoordinator.BulkLinkCloseReason.LOST).bulkLinkOpened(STRIPED.id(), FAR);
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(
+                        STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
     }
 
     @Test
@@ -368,7 +368,7 @@ class PlanningTest extends OneDirectory {
         from(PARENT, new TransferMessage.Plan(STRIPED.id(), 1, PARENT, 0, seats.size(), seats));
         bulkLinkOpened(STRIPED.id(), SOURCE);
 
-        bulkLinkClosed(STRIPED.id(), SOURCE, TransferCoordinator.Closing.PEER_AT_FAULT);
+        bulkLinkClosed(STRIPED.id(), SOURCE, TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT);
         after(2_000);
 
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
@@ -378,18 +378,18 @@ class PlanningTest extends OneDirectory {
 
     @Test
     void nothingIsTakenByThePlanFromWhoSentWhatWasWrong() {
-        orphaned(TransferCoordinator.Closing.PEER_AT_FAULT);
+        orphaned(TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT);
         List<Optional<NodeId>> withoutFar = List.of(Optional.of(PARENT), Optional.of(PARENT));
-        assertThat(effects(CoordinatorEffect.Planned.class))
-                .containsExactly(new CoordinatorEffect.Planned(STRIPED.id(), withoutFar));
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(STRIPED.id(), withoutFar));
         nowNanos += 3_600_000_000_000L;
         tick();
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
         // It may still take from this node, and another plan may name it.
         bulkLinkOpened(STRIPED.id(), FAR);
-        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class)).isEmpty();
         from(PARENT, fourSeats(2));
-        assertThat(effects(CoordinatorEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
                 .singleElement()
                 .satisfies(planned -> assertThat(planned.parents()).doesNotContain(Optional.of(FAR)));
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
@@ -400,7 +400,7 @@ class PlanningTest extends OneDirectory {
     @Test
     void whoCameAfterThePlanTakesEachStripeFromAnotherMemberThanTheSource() {
         announced().from(PARENT, plan(1, 0, 3, seat(SOURCE, -1, -1), seat(PARENT, 0, 2), seat(FAR, 1, 0)));
-        assertThat(effects(CoordinatorEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
                 .singleElement()
                 .satisfies(planned ->
                         assertThat(planned.parents()).containsExactlyInAnyOrder(Optional.of(PARENT), Optional.of(FAR)));
@@ -408,21 +408,22 @@ class PlanningTest extends OneDirectory {
                 .extracting(CoordinatorEffect.OpenBulkLink::peer)
                 .containsExactly(FAR);
         from(PARENT, plan(2, 0, 3, seat(SOURCE, -1), seat(PARENT, 0), seat(FAR, 1)));
-        assertThat(effects(CoordinatorEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
                 .as("behind a chain")
-                .containsExactly(new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(FAR))));
+                .containsExactly(new CoordinatorEffect.SetPlannedParents(STRIPED.id(), List.of(Optional.of(FAR))));
     }
 
     @Test
     void aLinkThatOneEndHasClosedIsNoLoss() {
-        assertThat(orphaned(TransferCoordinator.Closing.ORDERLY).effects(CoordinatorEffect.Planned.class))
+        assertThat(orphaned(TransferCoordinator.BulkLinkCloseReason.ORDERLY)
+                        .effects(CoordinatorEffect.SetPlannedParents.class))
                 .isEmpty();
     }
 
     @Test
     void theNextPlanDoesNotMakeAnybodyReachable() {
-        orphaned(TransferCoordinator.Closing.LOST).from(PARENT, fourSeats(2));
-        assertThat(effects(CoordinatorEffect.Planned.class))
+        orphaned(TransferCoordinator.BulkLinkCloseReason.LOST).from(PARENT, fourSeats(2));
+        assertThat(effects(CoordinatorEffect.SetPlannedParents.class))
                 .singleElement()
                 .satisfies(planned -> assertThat(planned.parents()).doesNotContain(Optional.of(FAR)));
     }
@@ -500,7 +501,7 @@ class PlanningTest extends OneDirectory {
         announced();
         measured(AccessRate.UNKNOWN);
 
-        assertThat(told(directory.measured(0, STRIPED.id(), new AccessRate(40, 10, true), true))
+        assertThat(told(directory.ratesMeasured(0, STRIPED.id(), new AccessRate(40, 10, true), true))
                         .toldTo(PARENT))
                 .isEmpty();
         assertThat(measured(new AccessRate(5, 0, false)).toldTo(PARENT))

@@ -26,14 +26,14 @@ class ProgressSumTest {
 
     @BeforeEach
     void reportOnce() {
-        sum.own(1);
+        sum.setOwnBytes(1);
         sum.received(CHILD, 10);
         assertThat(sentAt(0, PARENT)).containsExactly("parent 11");
     }
 
     @Test
     void ownProgressWaitsForTheProgressInterval() {
-        sum.own(2);
+        sum.setOwnBytes(2);
 
         assertThat(sentAt(999, PARENT)).isEmpty();
         assertThat(sentAt(1000, PARENT)).containsExactly("parent 12");
@@ -49,14 +49,14 @@ class ProgressSumTest {
 
     @Test
     void aSubtreeThatMovesAwayIsSubtractedAtOnce() {
-        sum.lose(CHILD);
+        sum.removeNeighbour(CHILD);
 
         assertThat(sentAt(1, PARENT)).containsExactly("parent 1");
     }
 
     @Test
     void aNodeThatMovesReportsOnlyAfterTheOldPathHasSubtractedIt() {
-        sum.lose(PARENT);
+        sum.removeNeighbour(PARENT);
 
         assertThat(sentAt(5000, OTHER)).isEmpty();
         assertThat(sentAt(5999, OTHER)).isEmpty();

@@ -67,7 +67,7 @@ class ReleaseOffersTest extends OneDirectory {
     @Test
     void aSupplyWhoseSourceHasFailedEndsWithoutAnOffer() {
         TransferHeader release = release(BUILD, "app", 1, CHILD.name());
-        TransferHeader header = release.as(
+        TransferHeader header = release.withNameAndKind(
                 "app",
                 new TransferKind.Supply(TransferKind.Directory.of(release).directory()));
         TransferMessage end = new TransferMessage.Ended(header.id(), "the source is no longer in the group", true);
@@ -84,7 +84,7 @@ class ReleaseOffersTest extends OneDirectory {
 
     private static TransferHeader supply(NodeId holder) {
         TransferHeader release = release(holder, "app@0", 1, CHILD.name(), X.name());
-        return release.as(
+        return release.withNameAndKind(
                 "app@0",
                 new TransferKind.Supply(TransferKind.Directory.of(release).directory()));
     }
@@ -111,7 +111,7 @@ class ReleaseOffersTest extends OneDirectory {
     @CsvSource({"false, false, 1", "true, false, 0", "false, true, 0"})
     void aDisconnectedSupplierIsReplacedEarlyUnlessItReturnsOrTheRootIsStarved(
             boolean returns, boolean starved, int ends) {
-        directory.starved(starved);
+        directory.setStarved(starved);
         neighbours();
         membersAttached(members(SELF, BUILD, CHILD));
         from(CHILD, announce(supply(BUILD), false));
@@ -124,7 +124,7 @@ class ReleaseOffersTest extends OneDirectory {
     @Test
     void aRollbackOutlastsItsSourceWhileItsVersionIsBeingSupplied() {
         TransferHeader rollback = Fixtures.header(BUILD, 0)
-                .as(
+                .withNameAndKind(
                         "app",
                         new TransferKind.Rollback(
                                 DirectoryHeader.of("0".repeat(64), 0, 0, false),
@@ -251,7 +251,7 @@ class ReleaseOffersTest extends OneDirectory {
     }
 
     private static TransferHeader piped(long number, long sentMillis, String... to) {
-        return file(SELF, number, sentMillis, to).as("app", new TransferKind.Piped(100, sentMillis));
+        return file(SELF, number, sentMillis, to).withNameAndKind("app", new TransferKind.Piped(100, sentMillis));
     }
 
     @Test
@@ -273,7 +273,7 @@ class ReleaseOffersTest extends OneDirectory {
 
         assertThat(send(piped(1, 5)).running).isEmpty();
         TransferHeader slow = piped(2, 5);
-        assertThat(send(slow.as("another", slow.kind())).running).hasSize(1);
+        assertThat(send(slow.withNameAndKind("another", slow.kind())).running).hasSize(1);
         assertThat(send(piped(3, 7)).running.values()).contains(piped(3, 7));
     }
 

@@ -14,7 +14,7 @@ class SiteSlotsTest extends OneDirectory {
     private static final long BYTES = 1_000_000;
 
     SiteSlotsTest() {
-        told(directory.crossSiteLimited(nowNanos, 8 * BYTES));
+        told(directory.setCrossSiteLimit(nowNanos, 8 * BYTES));
     }
 
     private List<SiteSlot> request(boolean inbound) {

@@ -52,7 +52,7 @@ class TransferCoordinatorTest extends OneDirectory {
     @Test
     void passesOnWhatItIsToldOfATrace() {
         TransferMessage.Announce traced =
-                ((TransferMessage.Announce) announce(FOREIGN, false)).tracedAs(Optional.of("00-7-8-01"));
+                ((TransferMessage.Announce) announce(FOREIGN, false)).withTrace(Optional.of("00-7-8-01"));
         neighbours().from(PARENT, traced);
         assertThat(effects(CoordinatorEffect.Start.class))
                 .extracting(CoordinatorEffect.Start::trace)
@@ -172,7 +172,7 @@ class TransferCoordinatorTest extends OneDirectory {
     void dialsAgainWithGrowingWaits() {
         neighbours().from(PARENT, announce(FOREIGN, false));
         for (long wait : new long[] {20, 40, 80, 160, 320, 640, 1280, 2000, 2000}) {
-            bulkLinkClosed(FOREIGN.id(), PARENT, TransferCoordinator.Closing.ORDERLY)
+            bulkLinkClosed(FOREIGN.id(), PARENT, TransferCoordinator.BulkLinkCloseReason.ORDERLY)
                     .after(wait - 1);
             assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
             assertThat(directory.nextWakeNanos()).isLessThanOrEqualTo(nowNanos + Fixtures.MILLI);
@@ -219,7 +219,7 @@ class TransferCoordinatorTest extends OneDirectory {
         bulkLinkDone(FOREIGN.id(), PARENT);
         assertThat(effects(CoordinatorEffect.CloseBulkLinks.class))
                 .containsExactly(new CoordinatorEffect.CloseBulkLinks(FOREIGN.id(), PARENT));
-        bulkLinkClosed(FOREIGN.id(), PARENT, TransferCoordinator.Closing.ORDERLY)
+        bulkLinkClosed(FOREIGN.id(), PARENT, TransferCoordinator.BulkLinkCloseReason.ORDERLY)
                 .after(60_000);
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
     }
@@ -355,7 +355,7 @@ class TransferCoordinatorTest extends OneDirectory {
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).hasSize(1);
         bulkLinkOpened(OWN.id(), PARENT)
                 .bulkLinkDone(OWN.id(), PARENT)
-                .bulkLinkClosed(OWN.id(), PARENT, TransferCoordinator.Closing.ORDERLY)
+                .bulkLinkClosed(OWN.id(), PARENT, TransferCoordinator.BulkLinkCloseReason.ORDERLY)
                 .after(60_000);
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
         from(PARENT, announce(OWN, false));
@@ -401,8 +401,8 @@ class TransferCoordinatorTest extends OneDirectory {
         neighbours().send(OWN);
         limit(OWN.id(), 40_000);
         TransferMessage told = new TransferMessage.Limit(OWN.id(), new TransferLimit(1, 40_000));
-        assertThat(effects(CoordinatorEffect.Limited.class))
-                .containsExactly(new CoordinatorEffect.Limited(OWN.id(), 40_000));
+        assertThat(effects(CoordinatorEffect.SetSendLimit.class))
+                .containsExactly(new CoordinatorEffect.SetSendLimit(OWN.id(), 40_000));
         assertThat(sentTo(PARENT)).containsExactly(told);
         assertThat(sentTo(CHILD)).containsExactly(told);
         limit(OWN.id(), 40_000);
@@ -417,14 +417,14 @@ class TransferCoordinatorTest extends OneDirectory {
         assertThat(last.subList(0, 2))
                 .containsExactly(
                         new CoordinatorEffect.Start(OWN, Optional.empty(), Optional.empty(), Optional.empty()),
-                        new CoordinatorEffect.Limited(OWN.id(), 7_000));
+                        new CoordinatorEffect.SetSendLimit(OWN.id(), 7_000));
         assertThat(sentTo(CHILD)).containsExactly(limited(OWN, true, 1, 7_000));
 
         from(CHILD, limited(FOREIGN, true, 3, 9_000));
         assertThat(last.subList(0, 2))
                 .containsExactly(
                         new CoordinatorEffect.Start(FOREIGN, Optional.of(CHILD), Optional.empty(), Optional.empty()),
-                        new CoordinatorEffect.Limited(FOREIGN.id(), 9_000));
+                        new CoordinatorEffect.SetSendLimit(FOREIGN.id(), 9_000));
         assertThat(sentTo(PARENT)).contains(limited(FOREIGN, false, 3, 9_000));
     }
 
@@ -432,8 +432,8 @@ class TransferCoordinatorTest extends OneDirectory {
     void anAnnouncementThatKnowsANewerLimitTellsIt() {
         neighbours().from(CHILD, limited(FOREIGN, true, 1, 9_000));
         from(PARENT, limited(FOREIGN, false, 2, 8_000));
-        assertThat(effects(CoordinatorEffect.Limited.class))
-                .containsExactly(new CoordinatorEffect.Limited(FOREIGN.id(), 8_000));
+        assertThat(effects(CoordinatorEffect.SetSendLimit.class))
+                .containsExactly(new CoordinatorEffect.SetSendLimit(FOREIGN.id(), 8_000));
         assertThat(sentTo(CHILD)).contains(new TransferMessage.Limit(FOREIGN.id(), new TransferLimit(2, 8_000)));
     }
 
@@ -441,8 +441,8 @@ class TransferCoordinatorTest extends OneDirectory {
     void theNewestLimitIsFollowedAndPassedOn() {
         neighbours().from(CHILD, announce(FOREIGN, true));
         from(CHILD, new TransferMessage.Limit(FOREIGN.id(), new TransferLimit(2, 0)));
-        assertThat(effects(CoordinatorEffect.Limited.class))
-                .containsExactly(new CoordinatorEffect.Limited(FOREIGN.id(), 0));
+        assertThat(effects(CoordinatorEffect.SetSendLimit.class))
+                .containsExactly(new CoordinatorEffect.SetSendLimit(FOREIGN.id(), 0));
         assertThat(sentTo(PARENT)).containsExactly(new TransferMessage.Limit(FOREIGN.id(), new TransferLimit(2, 0)));
         assertThat(sentTo(CHILD)).isEmpty();
         from(CHILD, new TransferMessage.Limit(FOREIGN.id(), new TransferLimit(1, 5_000)));
@@ -456,7 +456,7 @@ class TransferCoordinatorTest extends OneDirectory {
         assertThat(effects(CoordinatorEffect.Refused.class)).hasSize(1);
         from(CHILD, new TransferMessage.Limit(OWN.id(), new TransferLimit(9, 5_000)));
         assertThat(effects(CoordinatorEffect.Refused.class)).hasSize(1);
-        assertThat(effects(CoordinatorEffect.Limited.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.SetSendLimit.class)).isEmpty();
         assertThatThrownBy(() -> new TransferLimit(9, -1)).hasMessageContaining("-1");
     }
 
@@ -586,7 +586,7 @@ class TransferCoordinatorTest extends OneDirectory {
 
     @Test
     void aSourceDoesNotWaitForANewMemberThatIsNoRecipient() {
-        sendWhileTheRootHasNotHeardOf(X, OWN.to(new RecipientSet(List.of(PARENT.name()))));
+        sendWhileTheRootHasNotHeardOf(X, OWN.withRecipients(new RecipientSet(List.of(PARENT.name()))));
         assertThat(isOver()).isTrue();
     }
 
@@ -600,7 +600,7 @@ class TransferCoordinatorTest extends OneDirectory {
     @Test
     void aNamedRecipientThatAttachesJustAfterTheSendIsAwaited() {
         neighbours().membersAttached(List.of()).after(10_000);
-        send(OWN.to(new RecipientSet(List.of(CHILD.name())))).after(100);
+        send(OWN.withRecipients(new RecipientSet(List.of(CHILD.name())))).after(100);
         assertThat(isOver()).isFalse();
 
         membersAttached(List.of(below(SELF, CHILD)));
@@ -611,7 +611,7 @@ class TransferCoordinatorTest extends OneDirectory {
 
     @Test
     void aNamedRecipientIsAbsentAfterTwoSeconds() {
-        membersAttached(List.of()).send(OWN.to(new RecipientSet(List.of("nobody"))));
+        membersAttached(List.of()).send(OWN.withRecipients(new RecipientSet(List.of("nobody"))));
         after(1999);
         assertThat(isOver()).isFalse();
         after(1);

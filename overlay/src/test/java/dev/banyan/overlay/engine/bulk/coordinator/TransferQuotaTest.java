@@ -20,12 +20,13 @@ class TransferQuotaTest extends OneDirectory {
 
     private TransferHeader file(long bytes) {
         TransferHeader header = Fixtures.header(Fixtures.node("source-" + ++sources), bytes);
-        return header.as("file-" + sources, header.kind());
+        return header.withNameAndKind("file-" + sources, header.kind());
     }
 
     private TransferHeader download(int number, boolean preloaded) {
         return file(LARGE)
-                .as("file", new TransferKind.Fetched(new OriginFetch(preloaded + "-" + number, 1, preloaded)));
+                .withNameAndKind(
+                        "file", new TransferKind.Fetched(new OriginFetch(preloaded + "-" + number, 1, preloaded)));
     }
 
     /** Announces transfers until one is refused, and returns the number of the others. */

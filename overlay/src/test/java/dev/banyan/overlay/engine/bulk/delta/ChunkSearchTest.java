@@ -48,9 +48,9 @@ class ChunkSearchTest {
             more = search.next(
                     (position, into, from, length) ->
                             System.arraycopy(earlier, Math.toIntExact(position), into, from, length),
-                    new ChunkSearch.Hit<RuntimeException>() {
+                    new ChunkSearch.CandidateVerifier<RuntimeException>() {
                         @Override
-                        public boolean isRight(int chunk, byte[] bytes, int from, int length) {
+                        public boolean verify(int chunk, byte[] bytes, int from, int length) {
                             assertThat(found.get(chunk)).as("found once").isFalse();
                             boolean right = Arrays.equals(
                                     bytes, from, from + length, now, chunk * CHUNK, chunk * CHUNK + length);
@@ -59,7 +59,7 @@ class ChunkSearchTest {
                         }
 
                         @Override
-                        public void alike(int right, int other) {
+                        public void duplicate(int right, int other) {
                             assertThat(found.get(other)).as("found once").isFalse();
                             found.set(other);
                         }

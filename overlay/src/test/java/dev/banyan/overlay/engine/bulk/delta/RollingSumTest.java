@@ -16,7 +16,7 @@ class RollingSumTest {
         RollingSum sums = new RollingSum(window);
         int sum = sums.of(bytes, 0);
         for (int from = 1; from + window <= bytes.length; from++) {
-            sum = sums.moved(sum, bytes[from - 1], bytes[from + window - 1]);
+            sum = sums.roll(sum, bytes[from - 1], bytes[from + window - 1]);
             CRC32C crc = new CRC32C();
             crc.update(bytes, from, window);
             assertThat(sum).isEqualTo(sums.ofCrc((int) crc.getValue())).isEqualTo(sums.of(bytes, from));

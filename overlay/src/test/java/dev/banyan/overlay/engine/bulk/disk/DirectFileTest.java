@@ -53,7 +53,7 @@ class DirectFileTest {
         new Random(1).nextBytes(content);
         Path path = Files.write(directory.resolve("source"), content);
         try (FileChannel channel = FileChannel.open(path);
-                DirectFile file = DirectFile.reading(path, channel, BYTES, FileOpener.SYSTEM)) {
+                DirectFile file = DirectFile.openForReading(path, channel, BYTES, FileOpener.SYSTEM)) {
             ByteBuf bytes = Unpooled.buffer(BYTES);
             file.readFully(0, 77, bytes);
             file.readFully(77, BYTES - 77, bytes);

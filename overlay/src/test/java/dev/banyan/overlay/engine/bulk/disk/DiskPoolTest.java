@@ -30,7 +30,7 @@ class DiskPoolTest {
         assertThat(pool.pendingTasks()).isEqualTo(5);
         go.countDown();
         pool.close();
-        assertThat(pool.awaitEnd(SOON)).isTrue();
+        assertThat(pool.awaitTermination(SOON)).isTrue();
         assertThat(ran).hasValue(5);
     }
 
@@ -44,7 +44,7 @@ class DiskPoolTest {
         assertThat(pool.forSmallContent().offer(smallRan::countDown)).isTrue();
 
         pool.close();
-        assertThat(pool.awaitEnd(SOON)).isTrue();
+        assertThat(pool.awaitTermination(SOON)).isTrue();
         assertThat(pool.forSmallContent().isClosed()).isTrue();
     }
 
@@ -62,7 +62,7 @@ class DiskPoolTest {
         pool.close();
         assertThat(pool.offer(() -> {})).isFalse();
         go.countDown();
-        assertThat(pool.awaitEnd(SOON)).isTrue();
+        assertThat(pool.awaitTermination(SOON)).isTrue();
         assertThat(uninterrupted).hasValue(4);
     }
 

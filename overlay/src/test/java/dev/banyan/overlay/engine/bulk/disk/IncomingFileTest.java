@@ -432,7 +432,7 @@ class IncomingFileTest {
                 };
         IncomingFile store =
                 Destination.of(directory, header, DirectoryStore.NONE, watched).open(true);
-        assertThat(store.existing().orElseThrow().is(content)).isTrue();
+        assertThat(store.existing().orElseThrow().verifyEquals(content)).isTrue();
 
         store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();

@@ -111,8 +111,8 @@ class PartialCopyCleanerTest {
         file(STEM + ".part", 0);
         PartialCopyCleaner none = new PartialCopyCleaner(Duration.ZERO, () -> NOW);
         none.sweep(directory);
-        assertThat(none.areKept()).isFalse();
-        assertThat(cleaner.areKept()).isTrue();
+        assertThat(none.keepsPartialCopies()).isFalse();
+        assertThat(cleaner.keepsPartialCopies()).isTrue();
         assertThat(directory).isEmptyDirectory();
     }
 

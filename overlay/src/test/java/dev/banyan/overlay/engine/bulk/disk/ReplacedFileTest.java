@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.OperatingSystem;
-import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -40,7 +40,8 @@ class ReplacedFileTest {
     /** Refuses to replace a file while a channel that it has opened is open. */
     private static final class WindowsFiles implements FileOpener {
         private final Map<FileChannel, Object> opened = new HashMap<>();
-        private final Replacement replacement = new Replacement(OperatingSystem.WINDOWS, this::rename, Duration.ZERO);
+        private final AtomicRenamer replacement =
+                new AtomicRenamer(OperatingSystem.WINDOWS, this::rename, Duration.ZERO);
         private Runnable afterRefusal = () -> {};
 
         @Override
@@ -52,7 +53,7 @@ class ReplacedFileTest {
         }
 
         @Override
-        public Replacement replacement() {
+        public AtomicRenamer replacement() {
             return replacement;
         }
 
@@ -110,7 +111,7 @@ class ReplacedFileTest {
     @Test
     void aBriefReaderIsAwaited() throws IOException {
         SourceFile scanner =
-                SourceFile.nameless(target(), windows.open(Files.writeString(target(), "one"), Set.of()), 3);
+                SourceFile.ofUnlinked(target(), windows.open(Files.writeString(target(), "one"), Set.of()), 3);
         windows.afterRefusal = () -> assertThatCode(scanner::close).doesNotThrowAnyException();
         receive("two", windows).close();
         assertThat(target()).hasContent("two");

@@ -129,7 +129,7 @@ class ResumeFileTest {
         ByteBuf zeros = Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]);
         store.write(200L * CHUNK_BYTES, zeros);
         store.claim(200, () -> page(3));
-        store.keep();
+        store.closeForResumption();
         IncomingFile again = open(before, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 200);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
@@ -142,10 +142,10 @@ class ResumeFileTest {
     void whatIsKeptTwiceIsStillThere() throws IOException {
         IncomingFile store = open(directory, HEADER);
         write(store, 7);
-        store.keep();
+        store.closeForResumption();
         IncomingFile again = open(directory, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 7, 300);
-        again.keep();
+        again.closeForResumption();
         assertThat(names())
                 .containsExactly(
                         part().getFileName().toString(), state().getFileName().toString());
@@ -155,7 +155,7 @@ class ResumeFileTest {
     void nothingIsKeptOfACopyWithoutAChunk() throws IOException {
         IncomingFile store = open(before, HEADER);
         assertThat(store.earlier()).isEmpty();
-        store.keep();
+        store.closeForResumption();
         assertThat(before).isEmptyDirectory();
     }
 
@@ -180,12 +180,12 @@ class ResumeFileTest {
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(store.earlier().orElseThrow().pages()).isEmpty();
         store.claim(1, () -> page(0));
-        store.keep();
+        store.closeForResumption();
 
         IncomingFile again = open(directory, later);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(again.earlier().orElseThrow().pages()).as("its own").containsOnlyKeys(0);
-        again.keep();
+        again.closeForResumption();
         IncomingFile previous = open(directory, HEADER);
         assertThat(previous.earlier().orElseThrow().pages())
                 .as("what is left of its")
@@ -198,13 +198,13 @@ class ResumeFileTest {
     void chunksOfAnotherSizeAreFoundWhereTheyLieInThoseThatAreClaimed() throws IOException {
         IncomingFile once = open(directory, HEADER);
         write(once, 7);
-        once.keep();
+        once.closeForResumption();
         IncomingFile twice = open(directory, header("file", HEADER.fileBytes(), 2 * CHUNK_BYTES, 2));
         assertThat(twice.earlier().orElseThrow().claimed().stream())
                 .as("0 with 1, and 300, which is the last; 7 lacks 6")
                 .containsExactly(0, 150);
         assertThat(twice.earlier().orElseThrow().pages()).isEmpty();
-        twice.keep();
+        twice.closeForResumption();
 
         IncomingFile again = open(directory, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
@@ -226,7 +226,7 @@ class ResumeFileTest {
                 TransferKind.File.UNORDERED);
         for (TransferHeader other : List.of(otherSource, header("file", HEADER.fileBytes() + 1, CHUNK_BYTES, 1))) {
             IncomingFile store = open(directory, other);
-            assertThat(store.earlier()).as(other.fileKey()).isEmpty();
+            assertThat(store.earlier()).as(other.partialCopyKey()).isEmpty();
             store.discard();
         }
         assertThat(part()).hasSize(HEADER.fileBytes());
@@ -303,7 +303,7 @@ class ResumeFileTest {
         IncomingFile store = open(directory, HEADER);
         assertThat(store.earlier()).isEmpty();
         write(store, 0);
-        store.keep();
+        store.closeForResumption();
         assertThat(part()).doesNotExist();
     }
 
@@ -319,7 +319,7 @@ class ResumeFileTest {
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
         store.read(0, CHUNK_BYTES, into);
         assertThat(into).isEqualTo(chunk(0));
-        store.keep();
+        store.closeForResumption();
         assertThat(before).isEmptyDirectory();
     }
 
@@ -334,7 +334,7 @@ class ResumeFileTest {
         assertThat(part()).hasSize(HEADER.fileBytes());
 
         first.discard();
-        second.keep();
+        second.closeForResumption();
         IncomingFile next = open(directory, HEADER);
         assertThat(next.earlier().orElseThrow().claimed().stream())
                 .as("what is there, before a new one")
@@ -346,7 +346,7 @@ class ResumeFileTest {
     @Test
     void moreCopiesThanItsBoundAreRefused() throws IOException {
         List<IncomingFile> copies = new ArrayList<>();
-        for (int number = 0; number < CopyName.COPIES_MAX; number++) {
+        for (int number = 0; number < PartialCopyPaths.COPIES_MAX; number++) {
             copies.add(open(directory, HEADER));
         }
         assertThatThrownBy(() -> open(directory, HEADER))
@@ -368,10 +368,10 @@ class ResumeFileTest {
         IncomingFile next = open(before, small);
         finished.close();
         IncomingFile third = open(before, small);
-        assertThat(CopyName.of(before, small, small.fileKey(), 0).part())
+        assertThat(PartialCopyPaths.of(before, small, small.partialCopyKey(), 0).part())
                 .as("that of the next")
                 .exists();
-        assertThat(CopyName.of(before, small, small.fileKey(), 1).part())
+        assertThat(PartialCopyPaths.of(before, small, small.partialCopyKey(), 1).part())
                 .as("that of the third")
                 .exists();
         next.discard();
@@ -388,7 +388,7 @@ class ResumeFileTest {
         assertThatThrownBy(() -> open(directory, huge)).hasMessageContaining("disk full");
         assertThat(names()).as("nothing is left of what has no room").noneMatch(name -> name.startsWith(".huge"));
 
-        CopyName name = CopyName.of(directory, huge, huge.fileKey(), 0);
+        PartialCopyPaths name = PartialCopyPaths.of(directory, huge, huge.partialCopyKey(), 0);
         Files.createFile(name.part());
         ResumeFile claims = ResumeFile.open(name.state(), huge, FileOpener.SYSTEM);
         claims.reset();
@@ -407,7 +407,7 @@ class ResumeFileTest {
         TransferHeader longest = header("ä".repeat(127) + "x", HEADER.fileBytes(), CHUNK_BYTES, 1);
         IncomingFile store = open(before, longest);
         write(store, 0);
-        store.keep();
+        store.closeForResumption();
         assertThat(files(before)).hasSize(2);
     }
 
@@ -426,21 +426,22 @@ class ResumeFileTest {
                 RecipientSet.ALL,
                 new TransferKind.Piped(most, 0));
         IncomingFile store = open(before, stream);
-        Path state = CopyName.of(before, stream, stream.fileKey(), 0).state();
+        Path state =
+                PartialCopyPaths.of(before, stream, stream.partialCopyKey(), 0).state();
         assertThat(state).hasSize(IDENTITY_BYTES);
         for (int index : new int[] {0, 1, 3}) {
             store.write((long) index * CHUNK_BYTES, chunk(index));
             store.claim(index, () -> streamPage(index));
         }
         assertThat(state).hasSize(IDENTITY_BYTES + 4 * 65);
-        store.keep();
+        store.closeForResumption();
 
         IncomingFile again = open(before, stream);
         PartialCopy earlier = again.earlier().orElseThrow();
         assertThat(earlier.claimed().stream()).containsExactly(0, 1, 3);
         assertThat(earlier.pages()).containsOnlyKeys(0, 1, 3);
         assertThat(earlier.pages().get(3)).isEqualTo(streamPage(3));
-        again.endsAt(3L * CHUNK_BYTES + 5);
+        again.setFinalLength(3L * CHUNK_BYTES + 5);
         again.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         again.close();
         assertThat(before.resolve("stream")).hasSize(3L * CHUNK_BYTES + 5);
@@ -459,7 +460,7 @@ class ResumeFileTest {
         assertThat(part()).isEmptyFile();
         store.write(2L * header.chunkBytes(), Unpooled.wrappedBuffer(new byte[header.chunkBytes()]));
         store.claim(2, () -> new byte[header.pageBytes(0)]);
-        store.keep();
+        store.closeForResumption();
         IncomingFile again = open(directory, header);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(2);
         again.close();
@@ -488,11 +489,13 @@ class ResumeFileTest {
     }
 
     private Path part() throws StoreException {
-        return CopyName.of(directory, HEADER, HEADER.fileKey(), 0).part();
+        return PartialCopyPaths.of(directory, HEADER, HEADER.partialCopyKey(), 0)
+                .part();
     }
 
     private Path state() throws StoreException {
-        return CopyName.of(directory, HEADER, HEADER.fileKey(), 0).state();
+        return PartialCopyPaths.of(directory, HEADER, HEADER.partialCopyKey(), 0)
+                .state();
     }
 
     private List<String> names() throws IOException {

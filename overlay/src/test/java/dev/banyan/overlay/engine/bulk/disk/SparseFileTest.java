@@ -135,7 +135,7 @@ class SparseFileTest {
         file.write(0, Unpooled.wrappedBuffer(content));
         channel.truncate(BLOCK);
         assertThatThrownBy(() -> file.read(0, PIECE, Unpooled.buffer(PIECE))).hasMessageContaining("another program");
-        assertThatThrownBy(file::complete).hasMessageContaining("another program");
+        assertThatThrownBy(file::extendToFullLength).hasMessageContaining("another program");
     }
 
     /** In pieces, the last one first. */
@@ -144,6 +144,6 @@ class SparseFileTest {
         for (int from = (content.length - 1) / PIECE * PIECE; from >= 0; from -= PIECE) {
             file.write(from, Unpooled.wrappedBuffer(content, from, Math.min(PIECE, content.length - from)));
         }
-        file.complete();
+        file.extendToFullLength();
     }
 }

@@ -18,7 +18,7 @@ class SupplyResumeTest {
     Path directory;
 
     private static TransferHeader header(String source, TransferKind kind) {
-        return Fixtures.header(Fixtures.node(source), 1000).as("app@0", kind);
+        return Fixtures.header(Fixtures.node(source), 1000).withNameAndKind("app@0", kind);
     }
 
     private static DirectoryHeader version(String digit) {
@@ -27,7 +27,7 @@ class SupplyResumeTest {
 
     /** Opens the copy, leaves it behind, and returns whether it was resumed. */
     private boolean resumes(TransferHeader header) throws IOException {
-        CopyName name = CopyName.all(directory, header).get(0);
+        PartialCopyPaths name = PartialCopyPaths.all(directory, header).get(0);
         Files.write(name.part(), new byte[1]);
         ResumeAttempt attempt = ResumeAttempt.of(name.state(), header, FileOpener.SYSTEM, name.wasThere() ? 1 : -1);
         attempt.close();

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Runs the codec on arrays, and checks that it keeps to its limits and closes its temporary files. */
-final class CheckedCodec implements Scratch {
+final class CheckedCodec implements ScratchSpace {
     private final List<FileChannel> channels = new ArrayList<>();
     private final Path directory;
     private long scratchBytes;

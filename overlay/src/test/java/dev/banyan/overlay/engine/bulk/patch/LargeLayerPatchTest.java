@@ -61,7 +61,7 @@ class LargeLayerPatchTest {
         public static void main(String[] args) throws IOException {
             Path directory = Path.of(args[0]);
             long layerBytes = Long.parseLong(args[1]);
-            Scratch scratch = () -> FileChannel.open(
+            ScratchSpace scratch = () -> FileChannel.open(
                     Files.createTempFile(directory, "scratch", ""),
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,

@@ -75,15 +75,15 @@ class PatchDecoderTest {
         ByteArrayOutputStream hostile = new ByteArrayOutputStream();
         try (ColumnWriter columns = new ColumnWriter(hostile, Long.MAX_VALUE)) {
             columns.header(100, 10);
-            columns.number(PatchFormat.PIECES, PatchFormat.RAW);
-            columns.number(PatchFormat.PIECES, 10);
-            columns.number(PatchFormat.INSERTS, 0);
-            columns.number(PatchFormat.COPIES, 0);
-            columns.number(PatchFormat.MOVES, 1);
+            columns.writeNumber(PatchFormat.PIECES, PatchFormat.RAW);
+            columns.writeNumber(PatchFormat.PIECES, 10);
+            columns.writeNumber(PatchFormat.INSERTS, 0);
+            columns.writeNumber(PatchFormat.COPIES, 0);
+            columns.writeNumber(PatchFormat.MOVES, 1);
             for (long value : new long[] {1, 0, 0, 1, PatchFormat.zigzag(-800), 0, 0}) {
-                columns.number(PatchFormat.SPANS, value);
+                columns.writeNumber(PatchFormat.SPANS, value);
             }
-            columns.number(PatchFormat.PIECES, PatchFormat.END);
+            columns.writeNumber(PatchFormat.PIECES, PatchFormat.END);
             columns.endFrame();
         }
         assertRejected(storedBlock, hostile.toByteArray(), 10, "whole base");
@@ -93,7 +93,7 @@ class PatchDecoderTest {
     @MethodSource("seeds")
     @Tag("long")
     void damageEndsWithAPatchExceptionOrTheExactLength(long seed) throws IOException, DataFormatException {
-        Random random = new Random(seed * Words.SPREAD);
+        Random random = new Random(seed * Words.HASH_MULTIPLIER);
         int rejectedCount = 0;
         for (int i = 0; i < 200; i++) {
             try {

@@ -44,7 +44,7 @@ class PatchEncoderTest {
     @MethodSource("seeds")
     @Tag("long")
     void restoresAnyMembersAtAnyOffsetWithTrailingBytes(long seed) throws IOException {
-        random.setSeed(seed * Words.SPREAD);
+        random.setSeed(seed * Words.HASH_MULTIPLIER);
         byte[] base = {};
         byte[] target = {};
         for (int i = random.nextInt(5); i >= 0; i--) {
@@ -64,7 +64,7 @@ class PatchEncoderTest {
     @MethodSource("seeds")
     @Tag("long")
     void restoresDamagedMembersExactly(long seed) throws IOException {
-        random.setSeed(seed * Words.SPREAD);
+        random.setSeed(seed * Words.HASH_MULTIPLIER);
         byte[] member = anyGzip(random, mixed(random, 4000));
         for (int i = 0; i < 25; i++) {
             codec.roundTrip(member, Contents.damaged(random, member));
@@ -205,7 +205,7 @@ class PatchEncoderTest {
         IOException cancelled = new IOException("cancelled");
         for (int granted = 0; granted < 3; granted++) {
             int[] left = {granted};
-            Scratch scratch = () -> {
+            ScratchSpace scratch = () -> {
                 if (left[0]-- == 0) {
                     throw cancelled;
                 }

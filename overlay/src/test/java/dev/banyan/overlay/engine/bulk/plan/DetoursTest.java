@@ -50,7 +50,9 @@ class DetoursTest {
         Map.of(A1, HUB, A2, A1, B1, HUB, B2, B1).forEach((node, parent) -> {
             String address = node.name().startsWith("a") ? "203.0.113.7" : "203.0.113.8";
             Member member = behindNat
-                    ? member(node).with(new Connectivity(address, false)).in(Site.behindNat(address, "first"))
+                    ? member(node)
+                            .withConnectivity(new Connectivity(address, false))
+                            .withSite(Site.behindNat(address, "first"))
                     : member(node);
             roster.put(node, new RosterMember(member, Optional.of(parent)));
         });
@@ -110,16 +112,16 @@ class DetoursTest {
                 .isEmpty();
 
         failures.add(new FailedDial(B2, A2));
-        assertThat(planner.isDue(participants(planner, A2, B2))).isTrue();
+        assertThat(planner.needsNewPlan(participants(planner, A2, B2))).isTrue();
         assertThat(Routing.of(plan(planner, A2, B2), A2, Site.NONE).dialledChildren())
                 .containsExactly(B2);
 
         failures.add(new FailedDial(A2, B2));
-        assertThat(planner.isDue(participants(planner, A2, B2))).isTrue();
+        assertThat(planner.needsNewPlan(participants(planner, A2, B2))).isTrue();
         StripePlan plan = plan(planner, A2, B2);
         assertThat(Stream.of(B2, B1, HUB, A1).flatMap(member -> parents(plan, member).stream()))
                 .containsExactly(B1, HUB, A1, A2);
-        assertThat(planner.isDue(participants(planner, A2, B2))).isFalse();
+        assertThat(planner.needsNewPlan(participants(planner, A2, B2))).isFalse();
     }
 
     @Test
@@ -131,7 +133,7 @@ class DetoursTest {
 
         failures.set(0, new FailedDial(A2, B2));
 
-        assertThat(planner.isDue(participants(planner, A2, B2))).isTrue();
+        assertThat(planner.needsNewPlan(participants(planner, A2, B2))).isTrue();
         assertThat(Routing.of(plan(planner, A2, B2), A2, Site.NONE).dialledChildren())
                 .isEmpty();
     }
@@ -140,12 +142,12 @@ class DetoursTest {
     void anIsolatedMemberWithTwoFailuresUsesOnlyItsTreeLinks() {
         addMembers(false);
         failures.addAll(List.of(new FailedDial(A2, B2), new FailedDial(B1, A2)));
-        assertThat(new PairReachability(roster, failures, isolated).isReversed(B2, A2))
+        assertThat(new PairReachability(roster, failures, isolated).mustParentDial(B2, A2))
                 .isTrue();
 
         isolated.add(A2);
         PairReachability known = new PairReachability(roster, failures, isolated);
-        assertThat(Stream.of(HUB, A1, B1, B2).filter(peer -> known.connects(peer, A2)))
+        assertThat(Stream.of(HUB, A1, B1, B2).filter(peer -> known.canConnect(peer, A2)))
                 .containsExactly(A1);
     }
 
@@ -158,7 +160,7 @@ class DetoursTest {
                         new Member(HUB, new Rank(0, 1, HUB), 4, "hub:7360", Optional.of(Site.NONE)), Optional.empty()));
         failures.add(new FailedDial(B2, HUB));
 
-        assertThat(new PairReachability(roster, failures, isolated).isReversed(HUB, B2))
+        assertThat(new PairReachability(roster, failures, isolated).mustParentDial(HUB, B2))
                 .isFalse();
         assertThat(parents(plan(planner(HUB), HUB, B2), B2)).containsExactly(B1);
     }

@@ -123,7 +123,7 @@ class OutboundPlanTest {
         StripePlanner planner = planner(RUNNER);
         roster.remove(plan(planner, roster).childrenOf(RUNNER, Set.of()).get(0).node());
 
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
     }
 
     @Test

@@ -32,7 +32,7 @@ final class Rosters {
     }
 
     static void told(NavigableMap<NodeId, RosterMember> roster, int member, AccessRate rate) {
-        roster.computeIfPresent(node(member), (id, m) -> m.with(rate));
+        roster.computeIfPresent(node(member), (id, m) -> m.withAccess(rate));
     }
 
     /** A roster of which the last can receive and send as much as that, the others 80 and at least 50 to 100. */

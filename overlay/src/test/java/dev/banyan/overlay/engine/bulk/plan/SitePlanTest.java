@@ -61,7 +61,7 @@ class SitePlanTest {
     private void add(int index, String site, int slots) {
         NodeId id = id(index);
         Member member =
-                new Member(id, new Rank(0, index, id), slots, "host-" + index + ":7352").in(Site.labelled(site));
+                new Member(id, new Rank(0, index, id), slots, "host-" + index + ":7352").withSite(Site.labelled(site));
         roster.put(id, new RosterMember(member, index == 0 ? Optional.empty() : Optional.of(id((index - 1) / 4))));
     }
 
@@ -77,7 +77,8 @@ class SitePlanTest {
             for (int seat = 0; seat < plan.seats().size(); seat++) {
                 NodeId node = plan.seats().get(seat).node();
                 if (!node.equals(SOURCE) && !lost.contains(node)) {
-                    NodeId parent = plan.upstream(seat, stripe, lost::contains).orElseThrow();
+                    NodeId parent =
+                            plan.parentOrBackup(seat, stripe, lost::contains).orElseThrow();
                     parents.put(node, parent);
                     Site site = roster.get(node).site();
                     entered.addAll(site.scopes()
@@ -136,7 +137,7 @@ class SitePlanTest {
         List<NodeId> before = entriesOf(plan(), "b");
         IntStream.range(2, 20).forEach(i -> add(i, "b", 4));
 
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
         assertThat(entriesOf(plan(), "b")).isEqualTo(before);
     }
 
@@ -145,12 +146,12 @@ class SitePlanTest {
         IntStream.range(0, 200).forEach(i -> add(i, i % 2 == 0 ? "a" : "b", 4));
         plan();
         add(200, "b", 4);
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
         add(201, "c", 4);
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
         plan();
         add(7, "c", 4);
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
     }
 
     @Test
@@ -161,7 +162,7 @@ class SitePlanTest {
             return new RosterMember(known.member(), known.parent(), new AccessRate(rate, 0, false), false);
         });
 
-        assertThat(new WeakMembers(SOURCE).choose(roster)).containsExactly(id(3));
+        assertThat(new WeakMembers(SOURCE).update(roster)).containsExactly(id(3));
     }
 
     @Test
@@ -208,7 +209,7 @@ class SitePlanTest {
     private PlanJob jobForTenThousand() {
         IntStream.range(0, 10_000).forEach(i -> add(i, SITES.get((int) Math.sqrt(i % 81)), 4));
         PlanJob job = new PlanJob(planner, roster, new StripePlan.Version(1, SOURCE), Long.MAX_VALUE);
-        job.divide(node -> false);
+        job.enableRoutes(node -> false);
         return job;
     }
 

@@ -102,7 +102,7 @@ class StripePlannerTest {
         StripePlanner planner = planner(0, 3);
         StripePlan before = planner.plan(roster, VERSION).orElseThrow();
         roster.remove(node(2));
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
         StripePlan after = planner.plan(roster, VERSION).orElseThrow();
         int changed = 0;
         for (int stripe = 0; stripe < 3; stripe++) {
@@ -113,7 +113,7 @@ class StripePlannerTest {
             changed += same ? 0 : 1;
         }
         assertThat(changed).isEqualTo(1);
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
     }
 
     @Test
@@ -214,11 +214,11 @@ class StripePlannerTest {
     void plansAnewWhenATenthOfTheEdgesIsLostOrWanted() {
         NavigableMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);
         StripePlanner planner = planner(0, 4);
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
         planner.plan(roster, VERSION);
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
         List<NodeId> dead = new ArrayList<>();
-        while (!planner.isDue(roster)) {
+        while (!planner.needsNewPlan(roster)) {
             NodeId next = node(1 + dead.size());
             dead.add(next);
             roster.remove(next);
@@ -226,7 +226,7 @@ class StripePlannerTest {
         // Each takes its own four edges with it, and those of its children.
         assertThat(dead).hasSizeBetween(2, 4);
         planner.plan(roster, VERSION);
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
     }
 
     @Test
@@ -305,9 +305,9 @@ class StripePlannerTest {
         StripePlanner planner = planner(0, 4);
         planner.plan(roster, VERSION);
         told(roster, 8, new AccessRate(45, 80, false));
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
         told(roster, 8, new AccessRate(61, 80, false));
-        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(planner.needsNewPlan(roster)).isTrue();
     }
 
     @Test
@@ -316,7 +316,7 @@ class StripePlannerTest {
         StripePlanner planner = planner(0, 4);
         planner.plan(roster, VERSION);
         roster.remove(node(40));
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
     }
 
     @Test
@@ -324,7 +324,7 @@ class StripePlannerTest {
         NavigableMap<NodeId, RosterMember> roster = roster(10, Integer.MAX_VALUE);
         roster.remove(node(3));
         StripePlanner planner = planner(3, 2);
-        assertThat(planner.isDue(roster)).isFalse();
+        assertThat(planner.needsNewPlan(roster)).isFalse();
         assertThat(planner.plan(roster, VERSION)).isEmpty();
     }
 

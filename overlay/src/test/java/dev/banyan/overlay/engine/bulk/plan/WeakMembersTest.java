@@ -22,9 +22,9 @@ class WeakMembersTest {
         WeakMembers weak = new WeakMembers(node(0));
         told(roster, 4, toASlowOne);
         told(roster, 5, toSomebodyUnknown);
-        assertThat(weak.choose(roster)).containsExactly(node(7), node(8));
+        assertThat(weak.update(roster)).containsExactly(node(7), node(8));
         told(roster, 6, toAQuickOne);
         assertThat(weak.haveChanged(roster)).isTrue();
-        assertThat(weak.choose(roster)).containsExactly(node(6), node(7), node(8));
+        assertThat(weak.update(roster)).containsExactly(node(6), node(7), node(8));
     }
 }

@@ -165,7 +165,7 @@ final class CoreProbe {
 
     /** The plan names a parent for each stripe. */
     CoreProbe planned(String... parents) {
-        return told(core.planned(
+        return told(core.setPlannedParents(
                 nowNanos,
                 Stream.of(parents).map(name -> Optional.of(Fixtures.node(name))).toList()));
     }
@@ -211,7 +211,7 @@ final class CoreProbe {
     }
 
     CoreProbe mayHave(Bitmap chunks) {
-        return told(core.mayHave(nowNanos, chunks));
+        return told(core.holdBackChunks(nowNanos, chunks));
     }
 
     CoreProbe chunksFound(Bitmap chunks) {

@@ -17,7 +17,7 @@ class EarlyPagesTest {
     void whoLooksForChunksAsksItsUpstreamForAllPagesOnce() {
         CoreProbe node = CoreProbe.receiver().openParent(map(0));
         assertThat(node.frames(UP, BulkFrame.PagesWanted.class)).isEmpty();
-        node.in((core, now) -> core.pagesWanted(now, PAGES));
+        node.in((core, now) -> core.requestPagesEarly(now, PAGES));
         assertThat(node.frames(UP, BulkFrame.PagesWanted.class)).containsExactly(WISH);
         node.after(1000);
         assertThat(node.frames(UP, BulkFrame.PagesWanted.class)).isEmpty();
@@ -35,7 +35,7 @@ class EarlyPagesTest {
     @Test
     void anotherUpstreamIsAskedWhenTheFirstIsGone() {
         CoreProbe node = CoreProbe.receiver().openParent(map(0));
-        node.in((core, now) -> core.pagesWanted(now, PAGES));
+        node.in((core, now) -> core.requestPagesEarly(now, PAGES));
         node.linkClosed(UP);
         node.open(CoreProbe.OTHER, "x", LinkRole.PARENT, map(0, 1));
         assertThat(node.frames(CoreProbe.OTHER, BulkFrame.PagesWanted.class)).containsExactly(WISH);

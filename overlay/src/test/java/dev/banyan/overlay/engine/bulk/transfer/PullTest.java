@@ -74,7 +74,8 @@ class PullTest {
 
     @Test
     void aDownloadPullsWhatItsReaderNeedsBeforeRarerChunks() {
-        TransferHeader header = CoreProbe.HEADER.as("layer", new TransferKind.Fetched(new OriginFetch("key", 1)));
+        TransferHeader header =
+                CoreProbe.HEADER.withNameAndKind("layer", new TransferKind.Fetched(new OriginFetch("key", 1)));
         node = new CoreProbe(TransferCore.recovering(header, Fixtures.settings(), Optional.empty(), 1))
                 .recovered(map(), map())
                 .planned("p", "q");
@@ -135,7 +136,7 @@ class PullTest {
     void aLossyStripeIsDividedAmongParallelLinks() {
         open(UP, "p", true, map());
 
-        assertThat(node.frame(UP, BulkFrame.Status.quiet(true)).effects(TransferEffect.ParallelLinksWanted.class))
+        assertThat(node.frame(UP, BulkFrame.Status.withoutLoad(true)).effects(TransferEffect.ParallelLinksWanted.class))
                 .hasSize(1);
         List.of(11, 12, 13).forEach(link -> open(link, "p", true, map()));
 

@@ -12,7 +12,7 @@ class SiteAllowanceTest {
     private final int chunk = probe.core.header().chunkBytes();
 
     SiteAllowanceTest() {
-        probe.in((core, now) -> core.crossSiteLimited(now, 1000))
+        probe.in((core, now) -> core.setCrossSiteLimit(now, 1000))
                 .in((core, now) -> core.linkOpened(now, LINK, Fixtures.node("p"), LinkRole.PARENT, true))
                 .frame(LINK, new BulkFrame.HaveMap(Bitmap.all(300), Bitmap.all(CoreProbe.PAGES), false));
     }

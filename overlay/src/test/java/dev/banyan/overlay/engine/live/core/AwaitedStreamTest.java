@@ -54,10 +54,10 @@ class AwaitedStreamTest extends OneNode {
         core.publisherOpened(++now, own);
         publishes(own, new StreamPosition(1, 100), 100);
 
-        List<LiveEffect> effects = core.receiptAsked(++now, own, 1, 100);
+        List<LiveEffect> effects = core.receiptRequested(++now, own, 1, 100);
 
         assertThat(only(LiveFrame.Awaited.class, effects)).containsExactly(new LiveFrame.Awaited(1, 100));
-        assertThat(only(LiveFrame.Awaited.class, core.receiptAsked(++now, own, 1, 100)))
+        assertThat(only(LiveFrame.Awaited.class, core.receiptRequested(++now, own, 1, 100)))
                 .isEmpty();
     }
 

@@ -103,8 +103,8 @@ class LateSubscriberTest extends OneNode {
         List<LiveEffect> effects =
                 says(new LiveFrame.StreamAnnounced(2, STREAM, StreamPosition.START, LAST, 3000, 0, true));
         assertThat(only(LiveEffect.StreamStarted.class, effects))
-                .containsExactly(
-                        new LiveEffect.StreamStarted(SUBSCRIPTION, STREAM, lost, LiveEffect.StreamStarted.GO_ON));
+                .containsExactly(new LiveEffect.StreamStarted(
+                        SUBSCRIPTION, STREAM, lost, LiveEffect.StreamStarted.AFTER_LAST_DELIVERED));
         sends(2, 1000, 2000);
         appended(STREAM, LAST, StreamPosition.UNKNOWN);
     }

@@ -55,7 +55,7 @@ abstract class LinkedCores {
 
         Node subscribes(String topic) {
             apply(core.subscribed(++now, OneNode.SUBSCRIPTION, topic, StartAt.LATEST, SlowPolicy.BLOCK));
-            apply(core.granted(++now, OneNode.SUBSCRIPTION, 1 << 20));
+            apply(core.creditGranted(++now, OneNode.SUBSCRIPTION, 1 << 20));
             run(1);
             return this;
         }

@@ -24,7 +24,7 @@ class LiveCoreTest extends OneNode {
 
     private void closesTheLink(List<LiveEffect> effects) {
         assertThat(only(LiveEffect.FailLink.class, effects)).hasSize(1);
-        assertThat(core.use().totals().protocolErrors()).isEqualTo(1);
+        assertThat(core.resourceUsage().totals().protocolErrors()).isEqualTo(1);
     }
 
     @Test
@@ -81,7 +81,7 @@ class LiveCoreTest extends OneNode {
         List<LiveEffect> effects = sends(PARENT_LINK, 1, 1000, 1000);
         assertThat(only(LiveEffect.Append.class, effects))
                 .containsExactly(new LiveEffect.Append(STREAM, HANDLE, 0, 1000));
-        assertThat(core.use().totals().protocolErrors()).isZero();
+        assertThat(core.resourceUsage().totals().protocolErrors()).isZero();
     }
 
     @Test
@@ -126,7 +126,7 @@ class LiveCoreTest extends OneNode {
                 .containsExactly(new LiveEffect.Drop(HANDLE, DropReason.DUPLICATE));
         assertThat(only(LiveEffect.Append.class, sends(1, 600, 1000)))
                 .containsExactly(new LiveEffect.Append(STREAM, HANDLE, 400, 600));
-        assertThat(core.use().totals().duplicateBytes()).isEqualTo(1000);
+        assertThat(core.resourceUsage().totals().duplicateBytes()).isEqualTo(1000);
     }
 
     @Test
@@ -189,7 +189,7 @@ class LiveCoreTest extends OneNode {
                 List.of(),
                 List.of(new Extent(5, 1L << 60, new StreamPosition(1, 1L << 60), false, 0)),
                 List.of()));
-        assertThat(inside().counts(PEER)).isTrue();
+        assertThat(inside().isInSubtree(PEER)).isTrue();
         assertThat(inside().status(STREAM)).isNull();
     }
 
@@ -199,11 +199,11 @@ class LiveCoreTest extends OneNode {
         opensAChild(OTHER_LINK, OTHER);
         reports(LINK, under(ME, PEER, 1));
         reports(OTHER_LINK, under(ME, OTHER, 1), under(ME, PEER, 1), under(PEER, FAR, 1));
-        assertThat(inside().counts(PEER)).isTrue();
-        assertThat(inside().counts(FAR)).isFalse();
+        assertThat(inside().isInSubtree(PEER)).isTrue();
+        assertThat(inside().isInSubtree(FAR)).isFalse();
         core.linkClosed(++now, LINK, true);
         core.linkClosed(++now, OTHER_LINK, true);
-        assertThat(inside().counts(PEER)).isFalse();
+        assertThat(inside().isInSubtree(PEER)).isFalse();
     }
 
     @Test
@@ -211,8 +211,8 @@ class LiveCoreTest extends OneNode {
         opensAChild(LINK, PEER);
         reports(LINK, under(ME, PEER, 1));
         reports(LINK, under(PEER, FAR, 1), under(FAR, ME, 1));
-        assertThat(inside().counts(PEER)).isTrue();
-        assertThat(inside().counts(FAR)).isTrue();
+        assertThat(inside().isInSubtree(PEER)).isTrue();
+        assertThat(inside().isInSubtree(FAR)).isTrue();
     }
 
     @Test
@@ -223,9 +223,9 @@ class LiveCoreTest extends OneNode {
         reports(OTHER_LINK, under(ME, OTHER, 1), under(OTHER, FAR, 2));
         NodeId farther = new NodeId("farther", 1, "farther:1");
         reports(LINK, under(FAR, farther, 1));
-        assertThat(inside().counts(farther)).isFalse();
+        assertThat(inside().isInSubtree(farther)).isFalse();
         reports(OTHER_LINK, under(FAR, farther, 2));
-        assertThat(inside().counts(farther)).isTrue();
+        assertThat(inside().isInSubtree(farther)).isTrue();
     }
 
     @Test
@@ -237,11 +237,11 @@ class LiveCoreTest extends OneNode {
         core.linkClosed(++now, LINK, true);
         opensAChild(OTHER_LINK, PEER);
         reports(OTHER_LINK, under(ME, PEER, 2), under(PEER, OTHER, 1));
-        assertThat(inside().counts(farther)).isTrue();
+        assertThat(inside().isInSubtree(farther)).isTrue();
         now += 3 * SECOND;
         core.tick(++now);
-        assertThat(inside().counts(OTHER)).isTrue();
-        assertThat(inside().counts(farther)).isFalse();
+        assertThat(inside().isInSubtree(OTHER)).isTrue();
+        assertThat(inside().isInSubtree(farther)).isFalse();
     }
 
     @Test
@@ -363,7 +363,7 @@ class LiveCoreTest extends OneNode {
             sends(1, have, bytes);
             have += bytes;
             appended(STREAM, new StreamPosition(i, have), StreamPosition.UNKNOWN);
-            core.granted(++now, SUBSCRIPTION, have + (1 << 20));
+            core.creditGranted(++now, SUBSCRIPTION, have + (1 << 20));
         }
         long until = only(LiveFrame.GrantAhead.class, changesTheParent()).get(0).until();
         StreamPosition end = new StreamPosition(5, have);
@@ -372,7 +372,7 @@ class LiveCoreTest extends OneNode {
         LiveFrame told = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, end, until, 0, false);
         says(PARENT_LINK, told);
         sends(PARENT_LINK, 1, have, (int) (until - have));
-        assertThat(core.use().totals().protocolErrors()).isZero();
+        assertThat(core.resourceUsage().totals().protocolErrors()).isZero();
     }
 
     @Test
@@ -389,12 +389,12 @@ class LiveCoreTest extends OneNode {
     void keepsTheLogUntilANewParentThatWasGrantedAheadHasAnswered() {
         holdingAThousandBytes();
         changesTheParent();
-        assertThat(only(LiveEffect.Discard.class, core.unsubscribed(++now, SUBSCRIPTION)))
+        assertThat(only(LiveEffect.DiscardLog.class, core.unsubscribed(++now, SUBSCRIPTION)))
                 .isEmpty();
         LiveFrame told = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, true);
         List<LiveEffect> effects = says(PARENT_LINK, told);
         assertThat(only(LiveFrame.Revoke.class, effects)).hasSize(1);
-        assertThat(only(LiveEffect.Discard.class, effects)).hasSize(1);
+        assertThat(only(LiveEffect.DiscardLog.class, effects)).hasSize(1);
     }
 
     @Test
@@ -460,7 +460,7 @@ class LiveCoreTest extends OneNode {
             effects = says(new LiveFrame.StreamAnnounced(
                     i, new StreamId(TOPIC, PEER, i), StreamPosition.START, StreamPosition.START, 0, 0, true));
         }
-        assertThat(only(LiveEffect.Refused.class, effects))
+        assertThat(only(LiveEffect.LimitReached.class, effects))
                 .singleElement()
                 .satisfies(refused -> assertThat(refused.setting()).isEqualTo("stream-limit"));
         assertThat(only(LiveFrame.Ignored.class, effects)).containsExactly(new LiveFrame.Ignored(1025));
@@ -484,9 +484,9 @@ class LiveCoreTest extends OneNode {
         StreamId own = new StreamId(TOPIC, ME, 1);
         core.rootChanged(++now, true);
         List<LiveEffect> opened = core.publisherOpened(++now, own);
-        assertThat(only(LiveEffect.PublisherMay.class, opened)).isNotEmpty();
+        assertThat(only(LiveEffect.RaisePublishLimit.class, opened)).isNotEmpty();
         publishes(own, new StreamPosition(1, 100), 100);
-        core.receiptAsked(++now, own, 1, 100);
+        core.receiptRequested(++now, own, 1, 100);
         now += 3_000_000_000L;
         assertThat(only(LiveEffect.ReceiptReady.class, core.tick(++now)))
                 .singleElement()
@@ -513,7 +513,7 @@ class LiveCoreTest extends OneNode {
 
         core.linkClosed(++now, LINK, false);
         publishes(own, new StreamPosition(++number, end + 100), 100);
-        core.receiptAsked(++now, own, number, end + 100);
+        core.receiptRequested(++now, own, number, end + 100);
         now += SECOND / 10;
         assertThat(only(LiveEffect.ReceiptReady.class, core.tick(++now)))
                 .extracting(LiveEffect.ReceiptReady::number)
@@ -521,8 +521,8 @@ class LiveCoreTest extends OneNode {
     }
 
     private static long room(List<LiveEffect> effects, long otherwise) {
-        return only(LiveEffect.PublisherMay.class, effects).stream()
-                .mapToLong(LiveEffect.PublisherMay::until)
+        return only(LiveEffect.RaisePublishLimit.class, effects).stream()
+                .mapToLong(LiveEffect.RaisePublishLimit::until)
                 .max()
                 .orElse(otherwise);
     }

@@ -22,7 +22,7 @@ class MovingSubscriberTest extends OneNode {
         opensAChild(OTHER_LINK, OTHER);
         core.publisherOpened(++now, OWN);
         publishes(OWN, LAST, 3000);
-        core.receiptAsked(++now, OWN, 3, 3000);
+        core.receiptRequested(++now, OWN, 3, 3000);
     }
 
     /** The child reports one subscriber below it, which has all messages. */
@@ -45,7 +45,7 @@ class MovingSubscriberTest extends OneNode {
     private void firstChildWithdraws(NodeId subscriber) {
         effects.addAll(says(new LiveFrame.Report(
                 0,
-                List.of(under(PEER, subscriber, 1).ended()),
+                List.of(under(PEER, subscriber, 1).asEnded()),
                 List.of(new SubscriberCount(TOPIC, 0, false)),
                 List.of(),
                 List.of())));
@@ -98,7 +98,7 @@ class MovingSubscriberTest extends OneNode {
     private List<NodeId> namedInTheReceiptOf(StreamPosition message) {
         effects.clear();
         publishes(OWN, message, 1000);
-        core.receiptAsked(++now, OWN, message.number(), message.offset());
+        core.receiptRequested(++now, OWN, message.number(), message.offset());
         List<Extent> extents = List.of(new Extent(1, message.offset(), message, false, 0));
         for (int link : List.of(LINK, OTHER_LINK)) {
             effects.addAll(says(link, new LiveFrame.Report(1, List.of(), List.of(), extents, List.of())));
@@ -136,7 +136,7 @@ class MovingSubscriberTest extends OneNode {
     @Test
     void aRootThatItsFormerParentStillReportsIsCountedOnce() {
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
-        core.granted(++now, SUBSCRIPTION, 1 << 20);
+        core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         publishesAsRoot();
         acknowledges(LINK, PEER, ME, 1);
         waits(4);

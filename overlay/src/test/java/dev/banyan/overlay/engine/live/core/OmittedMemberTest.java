@@ -35,7 +35,7 @@ class OmittedMemberTest extends OneNode {
     private void publishesAwaited(int bytes) {
         end = new StreamPosition(end.number() + 1, end.offset() + bytes);
         effects.addAll(publishes(OWN, end, bytes));
-        effects.addAll(core.receiptAsked(++now, OWN, end.number(), end.offset()));
+        effects.addAll(core.receiptRequested(++now, OWN, end.number(), end.offset()));
     }
 
     private List<Departed> namedInTheNextReceipt() {
@@ -64,7 +64,7 @@ class OmittedMemberTest extends OneNode {
         core.publisherOpened(++now, OWN);
         subscribes(LINK, PEER, key);
         reportsExtent(LINK, 0, 0);
-        for (int i = 0; i < 100 && core.use().totals().demotions() == 0; i++) {
+        for (int i = 0; i < 100 && core.resourceUsage().totals().demotions() == 0; i++) {
             long room = Objects.requireNonNull(inside().status(OWN)).limit() - end.offset();
             if (room > 0) {
                 publishesAwaited((int) room);
@@ -88,7 +88,7 @@ class OmittedMemberTest extends OneNode {
     void aMemberThatRefusesThePublisherIsNamedAndNotCounted(boolean closesAtOnce) {
         core.rootChanged(++now, true);
         core.subscribed(++now, 1, TOPIC, new StartAt(1), SlowPolicy.BLOCK, stream -> true);
-        core.granted(++now, 1, 1000);
+        core.creditGranted(++now, 1, 1000);
         core.publisherOpened(++now, OWN);
         waits(30);
 
@@ -210,7 +210,7 @@ class OmittedMemberTest extends OneNode {
     void thousandsOfReceiptsCauseNoFurtherDemotionsOrBroadcasts() {
         core.rootChanged(++now, true);
         childStalls(TOPIC);
-        LiveStats before = core.use().totals();
+        LiveStats before = core.resourceUsage().totals();
         effects.clear();
 
         for (int i = 0; i < 5000; i++) {
@@ -224,7 +224,7 @@ class OmittedMemberTest extends OneNode {
                 .allMatch(receipt -> receipt.departed().equals(List.of(slow(PEER, OWN))));
         assertThat(linksToldOfDepartures()).isEmpty();
         assertThat(only(LiveEffect.NeighbourDemoted.class, effects)).isEmpty();
-        assertThat(core.use().totals()).isEqualTo(before);
+        assertThat(core.resourceUsage().totals()).isEqualTo(before);
     }
 
     private void hasAPublishingAndAnotherChild() {

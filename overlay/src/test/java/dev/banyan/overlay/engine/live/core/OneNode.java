@@ -70,7 +70,7 @@ abstract class OneNode {
     List<LiveEffect> following() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
-        core.granted(++now, SUBSCRIPTION, 1 << 20);
+        core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         return says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true));
     }
 

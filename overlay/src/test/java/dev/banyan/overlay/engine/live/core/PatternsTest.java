@@ -74,9 +74,11 @@ class PatternsTest extends OneNode {
                 .extracting(LiveEffect.StreamStarted::subscription)
                 .containsExactly(1L, 2L);
         assertThat(reported(effects)).containsExactly(new SubscriberCount(EUR.topic(), 1, false));
-        assertThat(core.topics()).extracting(TopicUse::topic).containsExactly("prices.*", EUR.topic());
-        assertThat(only(LiveEffect.Discard.class, core.unsubscribed(++now, 1))).isEmpty();
-        assertThat(only(LiveEffect.Discard.class, core.unsubscribed(++now, 2))).hasSize(1);
+        assertThat(core.topics()).extracting(TopicStatistics::topic).containsExactly("prices.*", EUR.topic());
+        assertThat(only(LiveEffect.DiscardLog.class, core.unsubscribed(++now, 1)))
+                .isEmpty();
+        assertThat(only(LiveEffect.DiscardLog.class, core.unsubscribed(++now, 2)))
+                .hasSize(1);
     }
 
     @Test

@@ -40,7 +40,7 @@ class RecoveryTest extends OneNode {
     private void subscribed() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
-        core.granted(++now, SUBSCRIPTION, 1 << 20);
+        core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         says(LINK, coverage(PEER));
         says(new LiveFrame.TopicSynced(TOPIC));
     }
@@ -147,7 +147,7 @@ class RecoveryTest extends OneNode {
         core = withSettings("");
         core.rootChanged(++now, true);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
-        core.granted(++now, SUBSCRIPTION, 1 << 20);
+        core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         now += rootSeconds * SECOND;
         opensAChild(LINK, PEER);
         reports(LINK, under(ME, PEER, 1));

@@ -28,7 +28,7 @@ class RefusedMemberTest extends LinkedCores {
         publisher.effects.clear();
         publisher.apply(core.publisherOpened(++now, stream));
         publisher.apply(core.published(++now, stream, 10, new StreamPosition(1, 10), StreamPosition.UNKNOWN));
-        publisher.apply(core.receiptAsked(++now, stream, 1, 10));
+        publisher.apply(core.receiptRequested(++now, stream, 1, 10));
         run(1);
         List<LiveEffect.ReceiptReady> receipts = OneNode.only(LiveEffect.ReceiptReady.class, publisher.effects);
         assertThat(receipts).hasSize(1);

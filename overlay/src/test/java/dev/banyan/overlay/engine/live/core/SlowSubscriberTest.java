@@ -25,7 +25,7 @@ class SlowSubscriberTest extends OneNode {
     private List<LiveEffect> publishesForAMinute() {
         core.rootChanged(++now, true);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
-        core.granted(++now, SUBSCRIPTION, TAKEN);
+        core.creditGranted(++now, SUBSCRIPTION, TAKEN);
         core.publisherOpened(++now, OWN);
         return publishesFor(60);
     }
@@ -65,7 +65,7 @@ class SlowSubscriberTest extends OneNode {
     void hearsOfOneGapWhenItReadsAgain() {
         assertThat(only(LiveEffect.GapFound.class, publishesForAMinute())).isEmpty();
 
-        List<LiveEffect> effects = core.granted(++now, SUBSCRIPTION, TAKEN + 1);
+        List<LiveEffect> effects = core.creditGranted(++now, SUBSCRIPTION, TAKEN + 1);
 
         List<LiveEffect.GapFound> gaps = only(LiveEffect.GapFound.class, effects);
         assertThat(gaps).hasSize(1);
@@ -91,7 +91,7 @@ class SlowSubscriberTest extends OneNode {
     @Test
     void isWaitedForAgainWhenItHasCaughtUp() {
         publishesForAMinute();
-        core.granted(++now, SUBSCRIPTION, end.offset());
+        core.creditGranted(++now, SUBSCRIPTION, end.offset());
         assertThat(only(LiveEffect.SubscriberDemoted.class, publishesFor(60))).hasSize(1);
     }
 
@@ -102,7 +102,7 @@ class SlowSubscriberTest extends OneNode {
         long granted = TAKEN;
         for (int i = 0; i < 300; i++) {
             granted += bytes;
-            effects.addAll(core.granted(++now, SUBSCRIPTION, granted));
+            effects.addAll(core.creditGranted(++now, SUBSCRIPTION, granted));
             effects.addAll(publishesForTenths(everyTenths));
         }
         return effects;
@@ -128,7 +128,7 @@ class SlowSubscriberTest extends OneNode {
     void isNotAmongThoseThatHaveAMessageUntilItHasCaughtUp() {
         publishesForAMinute();
         assertThat(membersThatHaveTheLast()).containsExactly(0);
-        core.granted(++now, SUBSCRIPTION, end.offset());
+        core.creditGranted(++now, SUBSCRIPTION, end.offset());
         assertThat(membersThatHaveTheLast()).containsExactly(1);
     }
 
@@ -138,7 +138,7 @@ class SlowSubscriberTest extends OneNode {
         now += SECOND;
         core.tick(++now);
 
-        assertThat(only(LiveEffect.ReceiptReady.class, core.receiptAsked(++now, OWN, end.number(), end.offset())))
+        assertThat(only(LiveEffect.ReceiptReady.class, core.receiptRequested(++now, OWN, end.number(), end.offset())))
                 .flatExtracting(LiveEffect.ReceiptReady::departed)
                 .containsExactly(new Departed(ME, Optional.of(OWN), Departed.Cause.DEMOTED));
     }
@@ -146,7 +146,7 @@ class SlowSubscriberTest extends OneNode {
     private List<Integer> membersThatHaveTheLast() {
         now += SECOND;
         core.tick(++now);
-        List<LiveEffect> effects = core.receiptAsked(++now, OWN, end.number(), end.offset());
+        List<LiveEffect> effects = core.receiptRequested(++now, OWN, end.number(), end.offset());
         return only(LiveEffect.ReceiptReady.class, effects).stream()
                 .map(LiveEffect.ReceiptReady::members)
                 .toList();

@@ -20,7 +20,7 @@ class StreamEndingsTest extends OneNode {
                 new LiveFrame.StreamAnnounced(1, stream, StreamPosition.START, StreamPosition.START, 0, 0, true);
         says(OTHER_LINK, returns);
         List<LiveEffect> effects = says(new LiveFrame.Forget(stream, EndCause.LOST));
-        assertThat(inside().isDead(stream)).isTrue();
+        assertThat(inside().isArchived(stream)).isTrue();
         assertThat(effects).contains(new LiveEffect.SendFrame(OTHER_LINK, new LiveFrame.Ignored(1)));
     }
 
@@ -103,8 +103,8 @@ class StreamEndingsTest extends OneNode {
         says(new LiveFrame.Ended(STREAM, end, EndCause.LOST));
         List<LiveEffect> effects = says(new LiveFrame.Ended(STREAM, LAST, EndCause.CLOSED));
         assertThat(only(LiveEffect.StreamStarted.class, effects))
-                .containsExactly(
-                        new LiveEffect.StreamStarted(SUBSCRIPTION, STREAM, end, LiveEffect.StreamStarted.GO_ON));
+                .containsExactly(new LiveEffect.StreamStarted(
+                        SUBSCRIPTION, STREAM, end, LiveEffect.StreamStarted.AFTER_LAST_DELIVERED));
     }
 
     @Test
@@ -125,7 +125,7 @@ class StreamEndingsTest extends OneNode {
         says(OTHER_LINK, new LiveFrame.Ended(stream, closed, EndCause.CLOSED));
         sends(2, 1000, 2000);
         List<LiveEffect> effects = appended(stream, LAST, StreamPosition.UNKNOWN);
-        assertThat(inside().isDead(stream)).isTrue();
+        assertThat(inside().isArchived(stream)).isTrue();
         assertThat(effects).contains(new LiveEffect.SendFrame(OTHER_LINK, new LiveFrame.Ignored(1)));
     }
 
@@ -135,7 +135,7 @@ class StreamEndingsTest extends OneNode {
         core.rootChanged(++now, true);
         core.publisherOpened(++now, own);
         publishes(own, new StreamPosition(1, 100), 100);
-        core.receiptAsked(++now, own, 1, 100);
+        core.receiptRequested(++now, own, 1, 100);
         core.publisherClosed(++now, own);
         opensAChild(LINK, PEER);
         reports(LINK, new SubscriberCount(TOPIC, 1, false));
@@ -150,7 +150,7 @@ class StreamEndingsTest extends OneNode {
         core.rootChanged(++now, true);
         core.publisherOpened(++now, own);
         publishes(own, new StreamPosition(1, 100), 100);
-        core.receiptAsked(++now, own, 1, 100);
+        core.receiptRequested(++now, own, 1, 100);
         core.publisherClosed(++now, own);
         opensAChild(LINK, PEER);
         reports(LINK, new SubscriberCount(TOPIC, 1, false));
@@ -242,7 +242,7 @@ class StreamEndingsTest extends OneNode {
         following();
         core.publisherOpened(++now, own);
         publishes(own, new StreamPosition(1, 100), 100);
-        core.receiptAsked(++now, own, 1, 100);
+        core.receiptRequested(++now, own, 1, 100);
         core.publisherClosed(++now, own);
         List<LiveEffect> effects = says(new LiveFrame.Forget(own, EndCause.CLOSED));
         assertThat(only(LiveEffect.ReceiptReady.class, effects)).isEmpty();
@@ -256,7 +256,7 @@ class StreamEndingsTest extends OneNode {
         core.publisherOpened(++now, own);
         for (int number = 1; number <= 2; number++) {
             publishes(own, new StreamPosition(number, number * 100L), 100);
-            core.receiptAsked(++now, own, number, number * 100L);
+            core.receiptRequested(++now, own, number, number * 100L);
         }
         core.publisherClosed(++now, own);
         says(new LiveFrame.Recovery(new RecoveryMessage.Acknowledged(own, 199, 3)));
@@ -293,13 +293,13 @@ class StreamEndingsTest extends OneNode {
             now += SECOND;
             core.tick(++now);
         }
-        assertThat(inside().isDead(STREAM)).isTrue();
+        assertThat(inside().isArchived(STREAM)).isTrue();
 
         opensAChild(OTHER_LINK, PEER);
         LiveFrame returns = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, true);
 
         assertThat(only(LiveFrame.Forget.class, says(OTHER_LINK, returns))).isEmpty();
-        assertThat(inside().isDead(STREAM)).isFalse();
+        assertThat(inside().isArchived(STREAM)).isFalse();
     }
 
     @Test
@@ -346,7 +346,7 @@ class StreamEndingsTest extends OneNode {
         core.publisherClosed(++now, own);
         now += 3 * SECOND;
         core.tick(++now);
-        assertThat(inside().isDead(own)).isTrue();
+        assertThat(inside().isArchived(own)).isTrue();
         assertThat(only(LiveFrame.Positions.class, says(new LiveFrame.Grant(1, 0, 1000))))
                 .containsExactly(
                         new LiveFrame.Positions(List.of(new HeldRange(1, StreamPosition.START, Channel.NO_LOG))));
@@ -398,10 +398,10 @@ class StreamEndingsTest extends OneNode {
         sends(1, 1000, 2000);
         appended(STREAM, LAST, StreamPosition.UNKNOWN);
         core.unsubscribed(++now, SUBSCRIPTION);
-        assertThat(inside().isDead(STREAM)).isFalse();
+        assertThat(inside().isArchived(STREAM)).isFalse();
 
         says(new LiveFrame.Forget(STREAM, EndCause.CLOSED));
-        assertThat(inside().isDead(STREAM)).isTrue();
+        assertThat(inside().isArchived(STREAM)).isTrue();
     }
 
     @Test

@@ -48,7 +48,7 @@ class EntriesTest {
             assertThat(entries.get(entry.owner(), entry.table())).isEqualTo(held.get(entry.key()));
             if (i % 100 == 0) {
                 assertThat(all(entries)).containsExactlyInAnyOrderElementsOf(held.values());
-                assertThat(entries.of("owner 7"))
+                assertThat(entries.ofOwner("owner 7"))
                         .containsExactlyInAnyOrderElementsOf(held.values().stream()
                                 .filter(other -> other.owner().equals("owner 7"))
                                 .toList());

@@ -21,6 +21,6 @@ class FloorsTest {
             }
             floors.add(removal(new String(name), "t" + i, 1));
         }
-        assertThat(floors.above(removal("a", "t", 1))).isEqualTo(removal("a", "t", 2));
+        assertThat(floors.newerThan(removal("a", "t", 1))).isEqualTo(removal("a", "t", 2));
     }
 }

@@ -17,7 +17,7 @@ class PresencesTest {
 
     private List<Presence> compared(int bucket) {
         List<Presence> compared = new ArrayList<>();
-        presences.forEachCompared(bucket, compared::add);
+        presences.forEachUnforgotten(bucket, compared::add);
         return compared;
     }
 
@@ -39,7 +39,8 @@ class PresencesTest {
     @Test
     void passesOnTheRemainingGraceTime() {
         presences.put(gone("a", 1), 0);
-        assertThat(presences.toSend("a", 20 * SECOND)).isEqualTo(gone("a", 1).withGrace(40_000));
+        assertThat(presences.getWithRemainingGrace("a", 20 * SECOND))
+                .isEqualTo(gone("a", 1).withGrace(40_000));
     }
 
     @Test
@@ -47,21 +48,21 @@ class PresencesTest {
         presences.put(gone("a", 1), 0);
         presences.put(gone("a", 2), 30 * SECOND);
         assertThat(presences.pollExpired(60 * SECOND)).isNull();
-        assertThat(presences.pollExpired(90 * SECOND)).isEqualTo(gone("a", 2).over());
+        assertThat(presences.pollExpired(90 * SECOND)).isEqualTo(gone("a", 2).afterGrace());
         assertThat(compared(Entries.bucketOf("a"))).isEmpty();
         assertThat(presences.pollExpired(3_600 * SECOND)).isNull();
-        assertThat(presences.get("a")).isEqualTo(gone("a", 2).over());
+        assertThat(presences.get("a")).isEqualTo(gone("a", 2).afterGrace());
         assertThat(presences.pollExpired(3_700 * SECOND)).isNull();
         assertThat(presences.get("a")).isNull();
     }
 
     @Test
     void remembersTheLatestTenThousandForgottenOwnersAndAllThatReturned() {
-        presences.put(gone("returned", 1).over(), 0);
+        presences.put(gone("returned", 1).afterGrace(), 0);
         Presence back = new Presence("returned", 2, 1, false, 0, 5, true);
         presences.put(back, 0);
         for (int i = 0; i <= 10_000; i++) {
-            presences.put(gone("m" + i, 3).over(), 0);
+            presences.put(gone("m" + i, 3).afterGrace(), 0);
         }
         assertThat(presences.get("m0")).isNull();
         assertThat(presences.get("m1")).isNotNull();

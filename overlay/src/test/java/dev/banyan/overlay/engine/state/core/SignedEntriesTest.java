@@ -103,10 +103,10 @@ class SignedEntriesTest {
         }
 
         @Override
-        public void questionAsked(StateMessage.Asked question) {}
+        public void queryReceived(StateMessage.Asked question) {}
 
         @Override
-        public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {}
+        public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {}
     }
 
     private final List<Member> members = new ArrayList<>();
@@ -131,7 +131,7 @@ class SignedEntriesTest {
     }
 
     private static Entry signed(Entry entry) {
-        return entry.with(FakeSignatures.seal(List.of(entry)));
+        return entry.withSeal(FakeSignatures.seal(List.of(entry)));
     }
 
     private int connect(Member parent, Member child) {

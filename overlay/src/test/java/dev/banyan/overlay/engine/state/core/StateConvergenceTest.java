@@ -117,10 +117,10 @@ class StateConvergenceTest {
         }
 
         @Override
-        public void questionAsked(StateMessage.Asked question) {}
+        public void queryReceived(StateMessage.Asked question) {}
 
         @Override
-        public void questionAnswered(long query, List<StateMessage.Answer> answers, boolean last) {}
+        public void responsesReceived(long query, List<StateMessage.Answer> answers, boolean last) {}
     }
 
     private final List<Member> members = new ArrayList<>();

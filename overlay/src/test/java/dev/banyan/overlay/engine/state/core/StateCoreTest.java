@@ -77,16 +77,16 @@ class StateCoreTest {
         }
 
         @Override
-        public void questionAsked(StateMessage.Asked query) {
+        public void queryReceived(StateMessage.Asked query) {
             timesAsked++;
             if (!mute) {
-                answers.add(() ->
-                        core.queries().answered(now, query.id(), Optional.of(query.question()), Optional.empty()));
+                answers.add(() -> core.queries()
+                        .submitOwnResponse(now, query.id(), Optional.of(query.question()), Optional.empty()));
             }
         }
 
         @Override
-        public void questionAnswered(long id, List<StateMessage.Answer> came, boolean last) {
+        public void responsesReceived(long id, List<StateMessage.Answer> came, boolean last) {
             came.forEach(answer -> heard.add(answer.member()));
             if (last) {
                 heard.add("end");
@@ -580,7 +580,7 @@ class StateCoreTest {
         connect(middle, member("sibling", 1));
         connect(asking, member("child", 1));
         List<String> to = List.of("root");
-        String topic = StateMessage.Asked.TO_ROOT + "any";
+        String topic = StateMessage.Asked.TO_ROOT_PREFIX + "any";
         int before = messages;
 
         asking.core.queries().ask(now, new StateMessage.Asked(7, topic, new Value(new byte[0]), 1000, to), to);
@@ -618,7 +618,7 @@ class StateCoreTest {
         cut(left, moving, link);
         connect(right, moving);
         pass(SECOND / 10);
-        moving.core.queries().answered(now, 7, Optional.empty(), Optional.empty());
+        moving.core.queries().submitOwnResponse(now, 7, Optional.empty(), Optional.empty());
         pass(SECOND / 2);
         assertThat(first.heard)
                 .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "end")

@@ -52,7 +52,7 @@ class CacheMigrationTest {
     void anEntryGetsItsDigestsOnFirstUseAndIsVerifiedFromThenOn() throws IOException {
         Path file = write(PLAIN, "content");
         CacheMigration.upgradeKeys(store, RULES);
-        assertThat(store.check(store.items().get(0))).isEqualTo(ContentCache.Check.UNKNOWN);
+        assertThat(store.checkIntegrity(store.items().get(0))).isEqualTo(ContentCache.Integrity.UNKNOWN);
         assertThat(read(PLAIN)).asString().isEqualTo("content");
 
         Files.writeString(file, "cantent");

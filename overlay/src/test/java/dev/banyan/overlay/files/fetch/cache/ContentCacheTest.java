@@ -40,7 +40,7 @@ class ContentCacheTest {
     final CapturedLog log = new CapturedLog(ContentCache.class);
 
     private final List<String> removed = new ArrayList<>();
-    private final DiskBudget budget = DiskBudget.plain();
+    private final DiskBudget budget = DiskBudget.withoutLimits();
     private Predicate<Path> busy = path -> false;
     private ContentCache store;
 
@@ -67,14 +67,14 @@ class ContentCacheTest {
     }
 
     private boolean has(String key) {
-        return store.find(key).equals(Optional.of(new ContentCache.Kept(store.path(key), 30)));
+        return store.find(key).equals(Optional.of(new ContentCache.CompleteEntry(store.path(key), 30)));
     }
 
     @Test
     void aRepeatedTransferLeavesNoUnsyncedFileInACompleteEntry() throws IOException {
         List<Path> synced = new ArrayList<>();
         ContentCache cache =
-                new ContentCache(store.directory(), 100, DiskBudget.plain(), (path, options, attributes) -> {
+                new ContentCache(store.directory(), 100, DiskBudget.withoutLimits(), (path, options, attributes) -> {
                     synced.add(path);
                     return FileChannel.open(path, options, attributes);
                 });
@@ -83,10 +83,10 @@ class ContentCacheTest {
         Object label = Files.getAttribute(CacheLabels.of(entry), "fileKey");
         CachedFile content = cache.open("key 1", () -> {});
 
-        cache.seal("new", content.verified());
+        cache.storeDigests("new", content.verifiedFile());
         assertThat(synced).isEmpty();
         cache.label("key 1", "file");
-        cache.seal("key 1", content.verified());
+        cache.storeDigests("key 1", content.verifiedFile());
         content.close();
 
         assertThat(synced).contains(Path.of(DigestFile.of(entry) + AtomicFile.TEMPORARY_SUFFIX));
@@ -94,7 +94,7 @@ class ContentCacheTest {
         assertThat(cache.items())
                 .filteredOn(item -> item.path().equals(entry))
                 .singleElement()
-                .satisfies(item -> assertThat(cache.check(item)).isEqualTo(ContentCache.Check.RIGHT));
+                .satisfies(item -> assertThat(cache.checkIntegrity(item)).isEqualTo(ContentCache.Integrity.RIGHT));
     }
 
     @Test
@@ -206,7 +206,7 @@ class ContentCacheTest {
         assertThat(store.items())
                 .filteredOn(item -> item.path().equals(store.path("tag")))
                 .singleElement()
-                .satisfies(item -> assertThat(store.check(item)).isEqualTo(ContentCache.Check.WRONG));
+                .satisfies(item -> assertThat(store.checkIntegrity(item)).isEqualTo(ContentCache.Integrity.WRONG));
     }
 
     /** The digests of seven zeros as release 0.3.0 stores them, and what later formats append. */
@@ -223,7 +223,7 @@ class ContentCacheTest {
         CachedFile file = store.open("tag", () -> {});
 
         assertThat(file.readAll()).isEqualTo(new byte[7]);
-        assertThat(file.verified().digests().checksum(0).isPresent()).isEqualTo(hasChecksum);
+        assertThat(file.verifiedFile().digests().checksum(0).isPresent()).isEqualTo(hasChecksum);
         file.close();
     }
 
@@ -234,7 +234,9 @@ class ContentCacheTest {
             checksums.put(0, Unpooled.wrappedBuffer(new byte[7]));
         }
         CachedFile file = store.open("tag", () -> {});
-        store.seal("tag", new VerifiedFile(file, 7, file.verified().chunkBytes(), file.verified()::digest, checksums));
+        store.storeDigests(
+                "tag",
+                new VerifiedFile(file, 7, file.verifiedFile().chunkBytes(), file.verifiedFile()::digest, checksums));
         file.close();
     }
 

@@ -25,8 +25,8 @@ class DownloadHistoryTest {
 
     private String put(String content) throws IOException {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
-        cache().put(Sha256.of(bytes), bytes);
-        return Sha256.of(bytes);
+        cache().put(Sha256.prefixedHex(bytes), bytes);
+        return Sha256.prefixedHex(bytes);
     }
 
     /** A layer claims as many megabytes as its name has letters. */
@@ -40,11 +40,11 @@ class DownloadHistoryTest {
 
     private void pull(String repository, String... layers) throws IOException {
         String key = manifest(layers);
-        cache().history().requested("registry", "/v2/" + repository + "/manifests/" + key, key, 500);
+        cache().history().recordRequest("registry", "/v2/" + repository + "/manifests/" + key, key, 500);
     }
 
     private List<String> basesOf(String layer) throws IOException {
-        return cache().history().basesOf(put(layer), (long) layer.length() * MB);
+        return cache().history().earlierVersionsOf(put(layer), (long) layer.length() * MB);
     }
 
     @Test

@@ -56,7 +56,7 @@ class PinsTest {
                 .filteredOn(item -> item.removal().isEmpty())
                 .hasSize(2);
         assertThat(cache.space().reserve("f", "f", 500).orElseThrow()).contains("600 pinned bytes");
-        assertThat(cache.space().accepts("f", 500)).isFalse();
+        assertThat(cache.space().fitsLimit("f", 500)).isFalse();
     }
 
     @Test
@@ -89,7 +89,7 @@ class PinsTest {
 
         assertThatThrownBy(() -> pin("app", "", "b", "c"))
                 .hasMessageContainingAll("needs 600 bytes beside 600 bytes", "900 bytes", "banyan pin remove");
-        assertThat(cache.pins().holderOf(cache.path("a"))).contains("app");
+        assertThat(cache.pins().nameOfPinContaining(cache.path("a"))).contains("app");
     }
 
     @Test

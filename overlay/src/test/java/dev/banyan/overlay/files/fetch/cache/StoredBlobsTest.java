@@ -23,18 +23,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoredBlobsTest {
     private static final byte[] SMALL = {1, 2, 3};
-    private static final String KEY = Sha256.of(SMALL);
+    private static final String KEY = Sha256.prefixedHex(SMALL);
 
     @TempDir
     Path directory;
 
-    private final DiskBudget budget = DiskBudget.plain();
+    private final DiskBudget budget = DiskBudget.withoutLimits();
     private final StoredBlobs blobs = new StoredBlobs(budget.index());
     private final AtomicInteger losses = new AtomicInteger();
 
     @BeforeEach
     void addArea() {
-        budget.add(new StorageArea() {
+        budget.addArea(new StorageArea() {
             @Override
             public List<StoredItem> items() {
                 return List.of();
@@ -68,7 +68,7 @@ class StoredBlobsTest {
     void neitherAPushedImageNorADeploymentObtainsAReadOnlyFile() throws IOException {
         Files.write(file(), SMALL);
 
-        assertThat(blobs.find(CacheKeys.PUSHED + KEY + " " + KEY, true)).isEmpty();
+        assertThat(blobs.find(CacheKeys.PUSHED_PREFIX + KEY + " " + KEY, true)).isEmpty();
         assertThat(budget.index().withDigest(Sha256.hex(SMALL), SMALL.length)).isEmpty();
     }
 
@@ -77,7 +77,7 @@ class StoredBlobsTest {
         Path layout = Files.createDirectory(directory.resolve("layout"));
         Files.write(layout.resolve(Sha256.hex(SMALL)), SMALL);
         Files.writeString(layout.resolve(Sha256.hex("own")), "own");
-        budget.add(new StorageArea() {
+        budget.addArea(new StorageArea() {
             @Override
             public List<StoredItem> items() {
                 return List.of();

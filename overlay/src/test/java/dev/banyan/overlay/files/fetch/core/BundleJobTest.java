@@ -13,25 +13,25 @@ class BundleJobTest {
 
     @Test
     void aPartIsDownloadedOnceAndOnlyUnderTheLease() {
-        assertThat(job.beginDownload("a")).isFalse();
-        job.leased(1, 0);
-        assertThat(job.beginDownload("a")).isTrue();
-        assertThat(job.beginDownload("a")).isFalse();
-        assertThat(job.needed("a")).isTrue();
-        job.settled("a", true, 0);
-        assertThat(job.beginDownload("a")).isFalse();
-        assertThat(job.needed("a")).isFalse();
+        assertThat(job.tryBeginDownload("a")).isFalse();
+        job.onLeaseGranted(1, 0);
+        assertThat(job.tryBeginDownload("a")).isTrue();
+        assertThat(job.tryBeginDownload("a")).isFalse();
+        assertThat(job.onPartNeeded("a")).isTrue();
+        job.onPartFinished("a", true, 0);
+        assertThat(job.tryBeginDownload("a")).isFalse();
+        assertThat(job.onPartNeeded("a")).isFalse();
         assertThat(job.isOver()).isFalse();
     }
 
     @Test
     void aFailedDownloadEndsTheLeaseAfterTheRunningOnes() {
-        job.leased(1, 0);
-        job.beginDownload("a");
-        job.beginDownload("b");
-        job.settled("a", false, 0);
+        job.onLeaseGranted(1, 0);
+        job.tryBeginDownload("a");
+        job.tryBeginDownload("b");
+        job.onPartFinished("a", false, 0);
         assertThat(job.isOver()).isFalse();
-        job.settled("b", true, 0);
+        job.onPartFinished("b", true, 0);
         assertThat(job.isOver()).isTrue();
         assertThat(job.isComplete()).isFalse();
     }
@@ -39,9 +39,9 @@ class BundleJobTest {
     @Test
     void anIdleLeaseExpires() {
         long idle = BundleJob.LEASE_IDLE_MAX.toNanos();
-        job.leased(1, 0);
-        job.beginDownload("a");
-        job.settled("a", true, idle / 2);
+        job.onLeaseGranted(1, 0);
+        job.tryBeginDownload("a");
+        job.onPartFinished("a", true, idle / 2);
         job.tick(idle);
         assertThat(job.isOver()).isFalse();
         job.tick(idle / 2 + idle);
@@ -51,46 +51,46 @@ class BundleJobTest {
     @Test
     void aSlowRegistryEndsTheLeaseAfterTheRunningDownloads() {
         long longest = BundleJob.LEASE_MAX.toNanos();
-        job.leased(1, 0);
-        job.beginDownload("a");
+        job.onLeaseGranted(1, 0);
+        job.tryBeginDownload("a");
         job.tick(longest - 1);
         assertThat(job.phase()).isEqualTo(BundleJob.Phase.LEASED);
         job.tick(longest);
-        assertThat(job.beginDownload("b")).isFalse();
+        assertThat(job.tryBeginDownload("b")).isFalse();
         assertThat(job.isOver()).isFalse();
-        job.settled("a", true, longest);
+        job.onPartFinished("a", true, longest);
         assertThat(job.isOver()).isTrue();
     }
 
     @Test
     void anOrdinaryRequestForAPartEndsTheLease() {
-        job.leased(1, 0);
-        assertThat(job.needed("a")).isFalse();
+        job.onLeaseGranted(1, 0);
+        assertThat(job.onPartNeeded("a")).isFalse();
         assertThat(job.isOver()).isTrue();
     }
 
     @Test
     void clientsStopWaitingForAPausedSender() {
-        assertThat(job.offered(1)).isTrue();
+        assertThat(job.onBundleAvailable(1)).isTrue();
         job.tick(TIMEOUT);
-        assertThat(job.needed("a")).isTrue();
+        assertThat(job.onPartNeeded("a")).isTrue();
         job.tick(TIMEOUT + 1);
-        assertThat(job.needed("a")).isFalse();
+        assertThat(job.onPartNeeded("a")).isFalse();
         assertThat(job.phase()).isEqualTo(BundleJob.Phase.TIMED_OUT);
     }
 
     @Test
     void aDamagedPartDoesNotEndTheTransferOfTheOthers() {
-        job.offered(0);
-        job.settled("a", false, 0);
-        assertThat(job.needed("b")).isTrue();
+        job.onBundleAvailable(0);
+        job.onPartFinished("a", false, 0);
+        assertThat(job.onPartNeeded("b")).isTrue();
     }
 
     @Test
     void aLateLeaseIsNotUsed() {
         job.tick(TIMEOUT);
-        job.leased(7, TIMEOUT);
-        assertThat(job.beginDownload("a")).isFalse();
-        assertThat(job.grant()).isEqualTo(7);
+        job.onLeaseGranted(7, TIMEOUT);
+        assertThat(job.tryBeginDownload("a")).isFalse();
+        assertThat(job.leaseEpoch()).isEqualTo(7);
     }
 }

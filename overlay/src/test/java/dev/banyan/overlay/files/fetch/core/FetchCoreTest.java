@@ -48,27 +48,28 @@ class FetchCoreTest {
 
     private TransferHeader downloading() {
         core.request(0, REQUEST);
-        assertThat(core.granted(KEY, 1)).containsExactly(new FetchEffect.StartDownload(KEY, 1, false));
+        assertThat(core.onLeaseGranted(KEY, 1)).containsExactly(new FetchEffect.StartDownload(KEY, 1, false));
         TransferHeader header = header(SELF, 1, 100);
-        core.started(header, true);
+        core.onTransferStarted(header, true);
         return header;
     }
 
     @Test
     void preloadsThatNobodyHasRequestedDoNotLockClientsOut() {
         for (int i = 0; i < 300; i++) {
-            core.started(
-                    header(OTHER, 1, 100).as("file", new TransferKind.Fetched(new OriginFetch(KEY + i, 1, true))),
+            core.onTransferStarted(
+                    header(OTHER, 1, 100)
+                            .withNameAndKind("file", new TransferKind.Fetched(new OriginFetch(KEY + i, 1, true))),
                     true);
         }
 
-        assertThat(core.rejection(0, REQUEST)).isEmpty();
+        assertThat(core.findRejection(0, REQUEST)).isEmpty();
     }
 
     private TransferHeader receiving() {
         core.request(0, REQUEST);
         TransferHeader header = header(OTHER, 1, 100);
-        core.started(header, true);
+        core.onTransferStarted(header, true);
         return header;
     }
 
@@ -82,28 +83,29 @@ class FetchCoreTest {
     @Test
     void onlyTheCauseCodeSaysThatAPeersContentIsWrong() {
         TransferHeader first = receiving();
-        assertThat(core.ended(0, first, new CoordinatorEffect.End(first.id(), "what came has the digest x", false)))
+        assertThat(core.onTransferEnded(
+                        0, first, new CoordinatorEffect.End(first.id(), "what came has the digest x", false)))
                 .isEmpty();
 
         TransferHeader second = receiving();
         CoordinatorEffect.End coded =
                 new CoordinatorEffect.End(second.id(), "any text", false, Optional.of(TransferEndCause.WRONG_CONTENT));
-        assertThat(fallback(core.ended(0, second, coded))).contains(Fallback.RETRY_ONCE);
+        assertThat(fallback(core.onTransferEnded(0, second, coded))).contains(Fallback.RETRY_ONCE);
     }
 
     @Test
     void wrongContentIsRejectedForAWhileButOnlyFromTheSameUrl() {
-        core.downloadFailed(0, downloading(), DownloadFailure.WRONG_CONTENT, "wrong");
-        assertThat(core.rejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("wrong", Fallback.NONE));
-        assertThat(core.rejection(SECOND, new FetchRequest(KEY, 100, "other url", FetchRequest.Mode.DOWNLOAD)))
+        core.onDownloadFailed(0, downloading(), DownloadFailure.WRONG_CONTENT, "wrong");
+        assertThat(core.findRejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("wrong", Fallback.NONE));
+        assertThat(core.findRejection(SECOND, new FetchRequest(KEY, 100, "other url", FetchRequest.Mode.DOWNLOAD)))
                 .isEmpty();
-        assertThat(core.rejection(10 * SECOND, REQUEST)).isEmpty();
+        assertThat(core.findRejection(10 * SECOND, REQUEST)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"REJECTED, BYPASS", "CACHE, BYPASS", "OUTAGE, NONE", "WRONG_CONTENT, RETRY_ONCE"})
     void clientsGoToTheOriginThemselvesIfThatMayHelp(DownloadFailure failure, Fallback expected) {
-        List<FetchEffect> effects = core.downloadFailed(0, downloading(), failure, "reason");
+        List<FetchEffect> effects = core.onDownloadFailed(0, downloading(), failure, "reason");
         assertThat(fallback(effects)).contains(expected);
         assertThat(effects).contains(new FetchEffect.StopDownload(KEY), new FetchEffect.Forget(KEY));
     }
@@ -111,31 +113,33 @@ class FetchCoreTest {
     @Test
     void aDamagedCopyFromTheGroupSendsClientsToTheOrigin() {
         receiving();
-        assertThat(fallback(core.receivedWrongContent(0, KEY, "damaged"))).contains(Fallback.BYPASS);
-        assertThat(core.rejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("damaged", Fallback.BYPASS));
+        assertThat(fallback(core.onWrongContent(0, KEY, "damaged"))).contains(Fallback.BYPASS);
+        assertThat(core.findRejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("damaged", Fallback.BYPASS));
     }
 
     @Test
     void aTransferOfAnotherLengthIsNotReceived() {
         core.request(0, REQUEST);
         TransferHeader longer = header(OTHER, 1, 101);
-        assertThat(fallback(core.started(longer, true))).contains(Fallback.BYPASS);
-        assertThat(core.role(longer)).isEqualTo(FetchCore.Role.PASS_ON);
+        assertThat(fallback(core.onTransferStarted(longer, true))).contains(Fallback.BYPASS);
+        assertThat(core.roleIn(longer)).isEqualTo(FetchCore.Role.PASS_ON);
     }
 
     @Test
     void aDownloadThatAnotherMemberTakesOverStopsWithoutFailingItsClients() {
         TransferHeader own = downloading();
-        assertThat(core.ended(0, own, new CoordinatorEffect.End(own.id(), "superseded", true)))
+        assertThat(core.onTransferEnded(0, own, new CoordinatorEffect.End(own.id(), "superseded", true)))
                 .containsExactly(new FetchEffect.StopDownload(KEY));
-        assertThat(core.downloadFailed(0, own, DownloadFailure.OUTAGE, "late")).isEmpty();
-        assertThat(core.stateChanged(own, new MemberState.Failed("late"))).isEmpty();
+        assertThat(core.onDownloadFailed(0, own, DownloadFailure.OUTAGE, "late"))
+                .isEmpty();
+        assertThat(core.onMemberStateChanged(own, new MemberState.Failed("late")))
+                .isEmpty();
     }
 
     @Test
     void aNodeWhoseClientsAllowNoDownloadNeverStartsOne() {
         core.request(0, new FetchRequest(KEY, 100, "url", FetchRequest.Mode.GROUP_ONLY));
-        assertThat(core.granted(KEY, 1)).containsExactly(new FetchEffect.ServeCached(KEY, 1));
+        assertThat(core.onLeaseGranted(KEY, 1)).containsExactly(new FetchEffect.ServeCached(KEY, 1));
         assertThat(core.tick(SECOND)).isEmpty();
         assertThat(fallback(core.tick(2 * SECOND))).contains(Fallback.NONE);
     }
@@ -143,14 +147,14 @@ class FetchCoreTest {
     @Test
     void aLookupWaitsForCompleteContentToEnterTheCache() {
         TransferHeader header = receiving();
-        core.completed(KEY);
-        assertThat(core.lookedUp(KEY, false)).isEmpty();
+        core.onContentVerified(KEY);
+        assertThat(core.onCacheLookup(KEY, false)).isEmpty();
 
         TransferCoordinator coordinator =
                 new TransferCoordinator(Fixtures.member(SELF), Fixtures.directorySettings(), new NeighboursOnly());
         coordinator.neighbourUp(0, OTHER, LinkRole.PARENT);
-        assertThat(core.stateChanged(header, new MemberState.Verified()))
-                .flatMap(effect -> ((FetchEffect.TellCoordinator) effect).call().on(coordinator, 0))
+        assertThat(core.onMemberStateChanged(header, new MemberState.Verified()))
+                .flatMap(effect -> ((FetchEffect.TellCoordinator) effect).call().applyTo(coordinator, 0))
                 .containsExactly(new CoordinatorEffect.SendMessage(
                         OTHER, new TransferMessage.ContentKept(KEY, SELF, Optional.empty())));
     }
@@ -158,9 +162,9 @@ class FetchCoreTest {
     @Test
     void theEvictionOfAnOlderCopyLeavesANewDownloadAlone() {
         TransferHeader own = downloading();
-        assertThat(core.evicted(KEY)).isEmpty();
-        core.stateChanged(own, new MemberState.Verified());
-        assertThat(core.evicted(KEY)).contains(new FetchEffect.Forget(KEY));
+        assertThat(core.onEvicted(KEY)).isEmpty();
+        core.onMemberStateChanged(own, new MemberState.Verified());
+        assertThat(core.onEvicted(KEY)).contains(new FetchEffect.Forget(KEY));
         assertThat(core.isCached(KEY)).isFalse();
     }
 
@@ -168,10 +172,10 @@ class FetchCoreTest {
     void wrongSegmentsAreBypassedForAnHour() {
         FetchRequest first = new FetchRequest("file segment 0+7", 7, "origin", FetchRequest.Mode.DOWNLOAD);
 
-        core.receivedWrongSegments(0, first.key());
+        core.onWrongSegments(0, first.key());
 
-        assertThat(core.rejection(Duration.ofMinutes(59).toNanos(), first).map(FetchCore.Rejection::fallback))
+        assertThat(core.findRejection(Duration.ofMinutes(59).toNanos(), first).map(FetchCore.Rejection::fallback))
                 .contains(Fallback.BYPASS);
-        assertThat(core.rejection(Duration.ofHours(1).toNanos(), first)).isEmpty();
+        assertThat(core.findRejection(Duration.ofHours(1).toNanos(), first)).isEmpty();
     }
 }

@@ -68,20 +68,20 @@ class OriginTlsTest {
         server.stop(0);
     }
 
-    private static Origin origin(String section, Map<String, String> environment) {
+    private static OriginClient origin(String section, Map<String, String> environment) {
         return TestSettings.origin(section, environment, host -> List.of(InetAddress.getLoopbackAddress()));
     }
 
-    private static int status(Origin origin, String host) throws OriginException {
+    private static int status(OriginClient origin, String host) throws OriginException {
         String url = "https://" + host + ":" + server.getAddress().getPort();
-        try (OriginAnswer answer = origin.ask(Origin.requireUri(url), FetchOptions.defaults(), "GET")) {
+        try (OriginResponse answer = origin.sendToUri(OriginClient.requireUri(url), FetchOptions.defaults(), "GET")) {
             return answer.status();
         }
     }
 
     @Test
     void anUntrustedCertificateNamesTheSettingAndIsNoOutage() {
-        try (Origin origin =
+        try (OriginClient origin =
                 origin("", Map.of("SSL_CERT_FILE", directory.resolve("gone.pem").toString()))) {
             assertThatThrownBy(() -> status(origin, "files.test"))
                     .hasMessageContainingAll("is not trusted", "banyan.origin.ca-file")
@@ -94,7 +94,7 @@ class OriginTlsTest {
     void aPrivateCaIsTrustedOnlyForTheNamesInTheCertificate() throws Exception {
         String bundle = "\uFEFF# company\r\n" + authority.getCertificatePEM();
         Path file = Files.writeString(directory.resolve("ca.pem"), bundle, StandardCharsets.UTF_16LE);
-        try (Origin origin = origin("", Map.of("SSL_CERT_FILE", file.toString()))) {
+        try (OriginClient origin = origin("", Map.of("SSL_CERT_FILE", file.toString()))) {
             assertThat(status(origin, "files.test")).isEqualTo(204);
             assertThatThrownBy(() -> status(origin, "other.test")).hasMessageContaining("not valid for that name");
         }
@@ -103,7 +103,7 @@ class OriginTlsTest {
     @Test
     void theCaFileIsReadAgainWhenItChanges() throws Exception {
         Path file = directory.resolve("ca.pem");
-        try (Origin origin = origin("ca-file = \"" + file + "\"", Map.of())) {
+        try (OriginClient origin = origin("ca-file = \"" + file + "\"", Map.of())) {
             assertThatThrownBy(() -> status(origin, "files.test")).hasMessageContaining("cannot read CA certificates");
             Files.setLastModifiedTime(
                     Files.writeString(file, authority().getCertificatePEM()), FileTime.fromMillis(1000));
@@ -117,7 +117,7 @@ class OriginTlsTest {
     void theCertificateIsCheckedThroughASocksProxy() throws Exception {
         Path file = Files.writeString(directory.resolve("ca.pem"), authority.getCertificatePEM());
         try (SocksProxy proxy = new SocksProxy(server.getAddress().getPort(), "");
-                Origin origin = origin(
+                OriginClient origin = origin(
                         "", Map.of("SSL_CERT_FILE", file.toString(), "https_proxy", "socks5://" + proxy.authority()))) {
             assertThat(status(origin, "files.test")).isEqualTo(204);
             assertThatThrownBy(() -> status(origin, "other.test")).hasMessageContaining("not valid for that name");
@@ -158,17 +158,18 @@ class OriginTlsTest {
         Config config = ConfigFactory.parseMap(Map.of("certificates-directory", directory.toString(), "proxy", "none"))
                 .atPath("banyan.origin")
                 .withFallback(ConfigFactory.defaultReference());
-        try (Origin origin = Origin.of(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()))) {
+        try (OriginClient origin =
+                OriginClient.of(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()))) {
             for (String session : List.of("new", "resumed")) {
-                try (OriginAnswer answer =
-                        origin.ask(Origin.requireUri("https://127.0.0.1:" + port), FetchOptions.defaults(), "GET")) {
+                try (OriginResponse answer = origin.sendToUri(
+                        OriginClient.requireUri("https://127.0.0.1:" + port), FetchOptions.defaults(), "GET")) {
                     assertThat(answer.headers("Cache-Control"))
                             .as(session)
-                            .containsExactly("private", TlsFiles.AUTHENTICATED);
+                            .containsExactly("private", TlsFiles.CLIENT_CERTIFICATE_DIRECTIVE);
                 }
             }
-            assertThatThrownBy(() ->
-                            origin.ask(Origin.requireUri("https://localhost:" + port), FetchOptions.defaults(), "GET"))
+            assertThatThrownBy(() -> origin.sendToUri(
+                            OriginClient.requireUri("https://localhost:" + port), FetchOptions.defaults(), "GET"))
                     .hasMessageContaining("is not trusted");
         } finally {
             mutual.stop(0);
@@ -180,9 +181,9 @@ class OriginTlsTest {
         Files.writeString(directory.resolve("ca.crt"), authority.getCertificatePEM());
         HttpSettings settings = TestSettings.http(
                 "proxy = \"https://files.test:" + server.getAddress().getPort() + "\"", Map.of());
-        TlsFiles.Source files = url -> url.host().equals("origin.test") ? TlsFiles.in(directory) : TlsFiles.NONE;
+        TlsFiles.Source files = url -> url.host().equals("origin.test") ? TlsFiles.findIn(directory) : TlsFiles.NONE;
 
-        try (Origin origin = new Origin(
+        try (OriginClient origin = new OriginClient(
                 new ApacheTransport(settings, files),
                 new Routes(host -> List.of(InetAddress.getLoopbackAddress()), settings),
                 settings,

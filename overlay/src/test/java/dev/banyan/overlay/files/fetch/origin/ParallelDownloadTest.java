@@ -42,14 +42,14 @@ class ParallelDownloadTest {
     private final List<String> ranges = new CopyOnWriteArrayList<>();
     private final List<Duration> pauses = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream copy = new ByteArrayOutputStream();
-    private Origin origin = origin("");
+    private OriginClient origin = origin("");
 
     ParallelDownloadTest() throws IOException {
         new Random(1).nextBytes(content);
         serve(this::send);
     }
 
-    private static Origin origin(String settings) {
+    private static OriginClient origin(String settings) {
         return TestSettings.origin(
                 "connections = 4, parallel-threshold = 1MiB\n" + settings, Map.of(), Routes.Resolver.SYSTEM);
     }
@@ -110,7 +110,7 @@ class ParallelDownloadTest {
     private OriginDownload prepare(String path, Map<String, String> headers) throws IOException {
         OriginRequest request = new OriginRequest(HttpUrl.of(server.uri(path)), headers, Optional.empty());
         FetchWiring wiring = new FetchWiring(() -> origin, threads, new ServedBytes(), System::nanoTime, pauses::add);
-        return new OriginDownload(wiring, origin.check(request).content(), Retries.ofNode());
+        return new OriginDownload(wiring, origin.check(request).content(), Retries.forNode());
     }
 
     private void assertDownloads(String path, Map<String, String> headers) throws IOException {
@@ -275,7 +275,8 @@ class ParallelDownloadTest {
                     serve(exchange -> server.send(exchange, new byte[content.length], "\"2\""));
                 }))
                 .isInstanceOfSatisfying(
-                        OriginException.class, e -> assertThat(e.isChanged()).isTrue());
+                        OriginException.class,
+                        e -> assertThat(e.isContentChanged()).isTrue());
         assertThat(copy.toByteArray()).isEqualTo(Arrays.copyOf(content, copy.size()));
     }
 

@@ -28,7 +28,8 @@ class PartialResponsesTest {
     private final byte[] content = new byte[(1 << 20) + 7];
     private final WebServer server = new WebServer();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Origin origin = TestSettings.origin("parallel-threshold = 1MiB", Map.of(), Routes.Resolver.SYSTEM);
+    private final OriginClient origin =
+            TestSettings.origin("parallel-threshold = 1MiB", Map.of(), Routes.Resolver.SYSTEM);
 
     PartialResponsesTest() throws IOException {
         new Random(1).nextBytes(content);
@@ -43,9 +44,9 @@ class PartialResponsesTest {
 
     private OriginContent offer(WebServer.Answer answer) throws OriginException {
         server.answer("/file", answer);
-        OriginRequest request = Origin.request(server.uri("/file"), FetchOptions.defaults());
-        try (OriginAnswer probe = origin.send(request, "GET", Map.of("Range", "bytes=0-0"))) {
-            return origin.offered(request, probe);
+        OriginRequest request = OriginClient.request(server.uri("/file"), FetchOptions.defaults());
+        try (OriginResponse probe = origin.send(request, "GET", Map.of("Range", "bytes=0-0"))) {
+            return origin.contentOfferedBy(request, probe);
         }
     }
 

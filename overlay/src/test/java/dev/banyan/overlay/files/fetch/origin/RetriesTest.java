@@ -12,25 +12,25 @@ class RetriesTest {
     @Test
     void aNodeReportsALongRetryAfterBeforeTheFirstByteAndAClientObeysIt() {
         Optional<Duration> asked = Optional.of(Duration.ofSeconds(30));
-        assertThat(Retries.ofNode().afterOutage(true, asked, 0, 0)).isEmpty();
-        assertThat(Retries.ofNode().afterOutage(true, asked, 1, 0)).isEqualTo(asked);
-        assertThat(Retries.upTo(Duration.ofMinutes(1)).afterOutage(true, asked, 0, 0))
+        assertThat(Retries.forNode().delayAfterOutage(true, asked, 0, 0)).isEmpty();
+        assertThat(Retries.forNode().delayAfterOutage(true, asked, 1, 0)).isEqualTo(asked);
+        assertThat(Retries.forClient(Duration.ofMinutes(1)).delayAfterOutage(true, asked, 0, 0))
                 .isEqualTo(asked);
-        assertThat(Retries.upTo(Duration.ofSeconds(29)).afterOutage(true, asked, 0, 0))
+        assertThat(Retries.forClient(Duration.ofSeconds(29)).delayAfterOutage(true, asked, 0, 0))
                 .isEmpty();
     }
 
     private long nowNanos = 7;
-    private final Retries retries = Retries.ofNode();
+    private final Retries retries = Retries.forNode();
 
     /** Waits as it is told to, with so much there, until it is to give up. @return the waits in milliseconds */
     private List<Long> waits(long bytes) {
         List<Long> waits = new ArrayList<>();
-        Optional<Duration> next = retries.afterOutage(false, Optional.empty(), bytes, nowNanos);
+        Optional<Duration> next = retries.delayAfterOutage(false, Optional.empty(), bytes, nowNanos);
         while (next.isPresent()) {
             waits.add(next.get().toMillis());
             nowNanos += next.get().toNanos();
-            next = retries.afterOutage(false, Optional.empty(), bytes, nowNanos);
+            next = retries.delayAfterOutage(false, Optional.empty(), bytes, nowNanos);
         }
         return waits;
     }
@@ -48,7 +48,7 @@ class RetriesTest {
 
     @Test
     void theMinuteCountsFromTheLastByteWhoeverBroughtIt() {
-        retries.advanced(9, nowNanos);
+        retries.recordProgress(9, nowNanos);
         nowNanos += Duration.ofSeconds(50).toNanos();
         assertThat(waits(8)).containsExactly(500L, 1000L, 2000L, 4000L, 8000L);
     }

@@ -61,11 +61,11 @@ class RoutesTest {
     @Test
     void aClientMayRequestAnyServerExceptLinkLocalOnes() throws Exception {
         Routes routes = routes("link-local-hosts = [listed.test]", Map.of());
-        assertThat(routes.toRequested(url("public.test")).isPrivate()).isFalse();
+        assertThat(routes.routeForClientUrl(url("public.test")).isPrivate()).isFalse();
         for (String host : List.of("private.test", "unique.test", "listed.test")) {
-            assertThat(routes.toRequested(url(host)).isPrivate()).as(host).isTrue();
+            assertThat(routes.routeForClientUrl(url(host)).isPrivate()).as(host).isTrue();
         }
-        assertThatThrownBy(() -> routes.toRequested(url("metadata.test")))
+        assertThatThrownBy(() -> routes.routeForClientUrl(url("metadata.test")))
                 .hasMessageContaining("banyan.origin.link-local-hosts");
     }
 
@@ -83,11 +83,11 @@ class RoutesTest {
             })
     void aPublicServerRedirectsToAPrivateOneOnlyIfThatIsAllowed(String host) throws Exception {
         Routes strict = routes("", Map.of());
-        Routes.Route from = strict.toRequested(url("public.test"));
-        assertThatThrownBy(() -> strict.toNamed(url(host), from))
+        Routes.Route from = strict.routeForClientUrl(url("public.test"));
+        assertThatThrownBy(() -> strict.routeForServerNamedUrl(url(host), from))
                 .hasMessageContaining("banyan.origin.private-redirect-hosts");
         assertThat(routes("private-redirect-hosts = [\"" + url(host).host() + "\"]", Map.of())
-                        .toNamed(url(host), from)
+                        .routeForServerNamedUrl(url(host), from)
                         .addresses())
                 .isNotEmpty();
     }
@@ -95,22 +95,28 @@ class RoutesTest {
     @Test
     void aPrivateServerRedirectsAnywhereExceptToLinkLocalAddresses() throws Exception {
         Routes routes = routes("private-redirect-hosts = [\"*\"]", Map.of());
-        Routes.Route from = routes.toRequested(url("private.test"));
-        assertThat(routes.toNamed(url("unique.test"), from).isPrivate()).isTrue();
-        assertThat(routes.toNamed(url("public.test"), from).isPrivate()).isFalse();
-        assertThatThrownBy(() -> routes.toNamed(url("metadata.test"), from)).hasMessageContaining("link-local");
+        Routes.Route from = routes.routeForClientUrl(url("private.test"));
+        assertThat(routes.routeForServerNamedUrl(url("unique.test"), from).isPrivate())
+                .isTrue();
+        assertThat(routes.routeForServerNamedUrl(url("public.test"), from).isPrivate())
+                .isFalse();
+        assertThatThrownBy(() -> routes.routeForServerNamedUrl(url("metadata.test"), from))
+                .hasMessageContaining("link-local");
     }
 
     @Test
     void theProxyResolvesNamesButAddressesStayGuarded() throws Exception {
         Routes routes = routes("", PROXY);
-        Routes.Route route = routes.toRequested(url("outside.test"));
+        Routes.Route route = routes.routeForClientUrl(url("outside.test"));
         assertThat(route.proxy()).get().hasToString("http://proxy.test:3128/");
         assertThat(lookups).containsExactly("proxy.test");
         for (String host : List.of("169.254.10.7", "2851998215", "0xa9.0xfe.2567")) {
-            assertThatThrownBy(() -> routes.toRequested(url(host))).as(host).hasMessageContaining("link-local");
+            assertThatThrownBy(() -> routes.routeForClientUrl(url(host)))
+                    .as(host)
+                    .hasMessageContaining("link-local");
         }
-        assertThatThrownBy(() -> routes.toNamed(url("10.0.0.7"), route)).hasMessageContaining("private address");
+        assertThatThrownBy(() -> routes.routeForServerNamedUrl(url("10.0.0.7"), route))
+                .hasMessageContaining("private address");
     }
 
     @ParameterizedTest
@@ -135,10 +141,12 @@ class RoutesTest {
 
     @Test
     void theSettingOverridesTheEnvironment() throws Exception {
-        assertThat(routes("proxy = none", PROXY).toRequested(url("public.test")).proxy())
+        assertThat(routes("proxy = none", PROXY)
+                        .routeForClientUrl(url("public.test"))
+                        .proxy())
                 .isEmpty();
         assertThat(routes("proxy = \"http://private.test:1\"", PROXY)
-                        .toRequested(url("public.test"))
+                        .routeForClientUrl(url("public.test"))
                         .proxy())
                 .get()
                 .hasToString("http://private.test:1/");
@@ -150,7 +158,7 @@ class RoutesTest {
                 .hasMessageContaining("banyan.origin.proxy")
                 .hasMessageNotContaining("secret");
         Routes routes = routes("", Map.of("https_proxy", "socks4://me:secret@proxy.test"));
-        assertThatThrownBy(() -> routes.toRequested(url("public.test")))
+        assertThatThrownBy(() -> routes.routeForClientUrl(url("public.test")))
                 .hasMessageContaining("https_proxy")
                 .hasMessageNotContaining("secret");
     }
@@ -166,10 +174,10 @@ class RoutesTest {
                 throw new ConnectException("Connection refused");
             }
         });
-        try (Origin origin =
-                new Origin(neverConnects, new Routes(this::resolve, settings), settings, host -> Optional.empty())) {
+        try (OriginClient origin = new OriginClient(
+                neverConnects, new Routes(this::resolve, settings), settings, host -> Optional.empty())) {
             for (String host : List.of("two.test", "metadata.test")) {
-                assertThatThrownBy(() -> origin.ask(URI.create("http://" + host), FetchOptions.defaults(), "GET"))
+                assertThatThrownBy(() -> origin.sendToUri(URI.create("http://" + host), FetchOptions.defaults(), "GET"))
                         .isInstanceOf(OriginException.class);
             }
         }

@@ -20,9 +20,9 @@ public final class TestSettings {
                 environment);
     }
 
-    static Origin origin(String section, Map<String, String> environment, Routes.Resolver resolver) {
+    static OriginClient origin(String section, Map<String, String> environment, Routes.Resolver resolver) {
         HttpSettings settings = http(section, environment);
-        return new Origin(
+        return new OriginClient(
                 new ApacheTransport(settings, server -> TlsFiles.NONE),
                 new Routes(resolver, settings),
                 settings,

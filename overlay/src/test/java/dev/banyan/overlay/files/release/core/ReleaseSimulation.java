@@ -50,7 +50,7 @@ final class ReleaseSimulation {
         int incarnation;
         boolean up = true;
         ReleaseClock clock = new ReleaseClock();
-        History history = History.EMPTY;
+        VersionHistory history = VersionHistory.EMPTY;
         int numbers;
 
         // The checks' own record.
@@ -66,7 +66,7 @@ final class ReleaseSimulation {
         }
 
         Optional<VersionId> runs() {
-            return history.current().map(Version::id);
+            return history.current().map(VersionCopy::id);
         }
     }
 
@@ -159,17 +159,17 @@ final class ReleaseSimulation {
     }
 
     private void offer(Command command, Node node) {
-        if (node.up && command.header().recipients().include(node.name)) {
+        if (node.up && command.header().recipients().includes(node.name)) {
             inFlight.add(new Delivery(command, node));
         }
     }
 
     private void prune(Node node) {
-        History history = node.history;
-        List<Version> kept = new ArrayList<>(history.versions());
-        kept.removeAll(history.prunable(nowMillis));
+        VersionHistory history = node.history;
+        List<VersionCopy> kept = new ArrayList<>(history.versions());
+        kept.removeAll(history.prunableCopies(nowMillis));
         counts.pruned += history.versions().size() - kept.size();
-        node.history = new History(kept, history.currentNumber(), history.applied(), history.goodNumbers());
+        node.history = new VersionHistory(kept, history.currentNumber(), history.applied(), history.goodNumbers());
         check(node.history.current().equals(history.current()), "the current version was pruned");
         check(
                 node.lastGood == null || node.history.find(node.lastGood).isPresent(),
@@ -196,7 +196,7 @@ final class ReleaseSimulation {
         Optional<String> digits = random.nextInt(4) == 0
                 ? Optional.of(BUILDS.get(random.nextInt(builds + 1)).shortText())
                 : Optional.empty();
-        SortedMap<String, History> answers = new TreeMap<>();
+        SortedMap<String, VersionHistory> answers = new TreeMap<>();
         nodes.stream().filter(node -> node.up).forEach(node -> answers.put(node.name, node.history));
         RollbackPlan plan;
         try {
@@ -296,16 +296,16 @@ final class ReleaseSimulation {
         announce(delivery);
         Command command = delivery.command();
         Node node = delivery.node();
-        History before = node.history;
-        History.Verdict verdict = before.judge(command.header().stamp());
-        Optional<History> after =
+        VersionHistory before = node.history;
+        VersionHistory.Verdict verdict = before.judge(command.header().stamp());
+        Optional<VersionHistory> after =
                 command.plan().isPresent() ? rolledBack(command, node) : Optional.of(released(command, node));
-        boolean isVerified = after.isPresent() && verdict != History.Verdict.SUPERSEDED;
+        boolean isVerified = after.isPresent() && verdict != VersionHistory.Verdict.SUPERSEDED;
         node.history = after.orElse(before);
         command.results().put(node.name, isVerified ? new MemberState.Verified() : new MemberState.Failed("rejected"));
 
         check(!isVerified || node.runs().equals(Optional.of(command.version())), "verified, but another version runs");
-        if (isVerified && verdict == History.Verdict.APPLY) {
+        if (isVerified && verdict == VersionHistory.Verdict.APPLY) {
             tookEffect(command, node, before);
         } else {
             check(node.history.current().equals(before.current()), "a rejected or repeated command changed the name");
@@ -313,68 +313,69 @@ final class ReleaseSimulation {
         }
     }
 
-    private History released(Command command, Node node) {
+    private VersionHistory released(Command command, Node node) {
         // A copy that the application has written to is not reused.
         int number = node.history
                 .find(command.version())
                 .filter(copy -> random.nextBoolean())
-                .map(Version::number)
+                .map(VersionCopy::number)
                 .orElseGet(() -> ++node.numbers);
-        return node.history.release(copy(number, command, command.header().stamp()));
+        return node.history.withRelease(copy(number, command, command.header().stamp()));
     }
 
-    private Version copy(int number, Command command, ReleaseStamp stamp) {
+    private VersionCopy copy(int number, Command command, ReleaseStamp stamp) {
         TransferHeader header = command.header();
         int keep = TransferKind.Directory.of(header).directory().keepVersions();
         boolean forAll = command.plan().isEmpty() && header.isForAll();
-        return new Version(number, command.version(), Optional.empty(), stamp, forAll, keep, nowMillis);
+        return new VersionCopy(number, command.version(), Optional.empty(), stamp, forAll, keep, nowMillis);
     }
 
-    private Optional<History> rolledBack(Command command, Node node) {
+    private Optional<VersionHistory> rolledBack(Command command, Node node) {
         RollbackPlan plan = command.plan().orElseThrow();
-        History history = node.history;
+        VersionHistory history = node.history;
         if (history.find(plan.version()).isEmpty()
-                && history.judge(command.header().stamp()) == History.Verdict.APPLY
+                && history.judge(command.header().stamp()) == VersionHistory.Verdict.APPLY
                 && plan.offer().isOfferedTo(node.name, node.runs().isPresent())) {
             for (Node holder : asked(plan.offer().holders())) {
                 if (holder.history.find(plan.version()).isPresent()) {
                     counts.supplied++;
-                    history = history.with(copy(++node.numbers, command, new ReleaseStamp(0, holder.name + "/0/0")));
+                    history =
+                            history.withCopy(copy(++node.numbers, command, new ReleaseStamp(0, holder.name + "/0/0")));
                     node.replacedBy.remove(plan.version().text());
                     break;
                 }
             }
         }
-        History supplied = history;
+        VersionHistory supplied = history;
         return supplied.find(plan.version())
-                .map(target -> supplied.rollBack(target, command.header().stamp(), nowMillis));
+                .map(target -> supplied.withRollback(target, command.header().stamp(), nowMillis));
     }
 
     // ---- checks
 
-    private void tookEffect(Command command, Node node, History before) {
+    private void tookEffect(Command command, Node node, VersionHistory before) {
         for (Command earlier : node.applied) {
             check(earlier.index() != command.index(), "a finished command took effect again");
             check(!earlier.causes().get(command.index()), "an earlier command replaced a later one");
         }
         node.applied.add(command);
-        Optional<VersionId> ran = before.current().map(Version::id);
+        Optional<VersionId> ran = before.current().map(VersionCopy::id);
         if (command.plan().isEmpty() && ran.isPresent() && !ran.get().equals(command.version())) {
             node.replacedBy.put(command.version().text(), ran.get());
         }
         if (random.nextBoolean()) {
             node.lastGood = command.version();
-            node.history = node.history.hookSucceeded(command.version().text());
+            node.history = node.history.withHookSuccess(command.version().text());
         }
     }
 
-    private void checkRejection(Command command, Node node, History.Verdict verdict) {
-        if (verdict == History.Verdict.SUPERSEDED) {
+    private void checkRejection(Command command, Node node, VersionHistory.Verdict verdict) {
+        if (verdict == VersionHistory.Verdict.SUPERSEDED) {
             counts.superseded++;
             check(
                     node.applied.stream().anyMatch(other -> !command.causes().get(other.index())),
                     "a later command was rejected in favour of an earlier one");
-        } else if (verdict == History.Verdict.REPEAT) {
+        } else if (verdict == VersionHistory.Verdict.REPEAT) {
             counts.repeated++;
             check(
                     node.applied.get(node.applied.size() - 1).index() == command.index(),
@@ -399,8 +400,9 @@ final class ReleaseSimulation {
                 check(!node.applied.contains(command), "a member applied a command without reporting it");
                 continue;
             }
-            Optional<MemberState> counted =
-                    command.plan().map(plan -> plan.count(node.name, reported)).orElse(Optional.of(reported));
+            Optional<MemberState> counted = command.plan()
+                    .map(plan -> plan.countedState(node.name, reported))
+                    .orElse(Optional.of(reported));
             boolean isVerified = counted.orElse(null) instanceof MemberState.Verified;
             boolean isLast = !node.applied.isEmpty()
                     && node.applied.get(node.applied.size() - 1).index() == command.index();

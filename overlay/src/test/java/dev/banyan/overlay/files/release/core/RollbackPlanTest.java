@@ -19,7 +19,7 @@ class RollbackPlanTest {
     private static final MemberState FAILED = new MemberState.Failed("no such version");
     private static final List<String> WEB = List.of("a", "b", "c");
 
-    private final SortedMap<String, History> members = new TreeMap<>();
+    private final SortedMap<String, VersionHistory> members = new TreeMap<>();
     private final List<String> unstamped = new ArrayList<>();
     private int time;
 
@@ -32,8 +32,8 @@ class RollbackPlanTest {
         ReleaseStamp stamp = new ReleaseStamp(++time, "build/1/" + time);
         for (String member : to) {
             boolean isUnstamped = unstamped.contains(member);
-            History history = members.getOrDefault(member, History.EMPTY);
-            History next = history.release(new Version(
+            VersionHistory history = members.getOrDefault(member, VersionHistory.EMPTY);
+            VersionHistory next = history.withRelease(new VersionCopy(
                     time,
                     isUnstamped ? new VersionId(id.manifest(), "") : id,
                     Optional.empty(),
@@ -83,9 +83,9 @@ class RollbackPlanTest {
         release(GOOD, WEB);
         release(BAD, WEB);
         for (String member : List.of("a", "b")) {
-            History history = members.get(member);
-            Version good = history.find(GOOD).orElseThrow();
-            members.put(member, history.rollBack(good, new ReleaseStamp(99, "build/1/99"), 99));
+            VersionHistory history = members.get(member);
+            VersionCopy good = history.find(GOOD).orElseThrow();
+            members.put(member, history.withRollback(good, new ReleaseStamp(99, "build/1/99"), 99));
         }
 
         assertThat(plan().version()).isEqualTo(GOOD);
@@ -94,25 +94,25 @@ class RollbackPlanTest {
     @Test
     void aFinishedRollbackIsRecognisedAlsoIfOnlyACanaryHadTheRelease() {
         releaseACanary();
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of()))
+        assertThat(RollbackPlan.isAlreadyRolledBack(new VersionSurvey(members), List.of()))
                 .isFalse();
 
-        History canary = members.get("a");
-        members.put("a", canary.rollBack(canary.find(GOOD).orElseThrow(), new ReleaseStamp(99, "build/1/99"), 99));
+        VersionHistory canary = members.get("a");
+        members.put("a", canary.withRollback(canary.find(GOOD).orElseThrow(), new ReleaseStamp(99, "build/1/99"), 99));
 
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of()))
+        assertThat(RollbackPlan.isAlreadyRolledBack(new VersionSurvey(members), List.of()))
                 .isTrue();
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of("b")))
+        assertThat(RollbackPlan.isAlreadyRolledBack(new VersionSurvey(members), List.of("b")))
                 .isFalse();
     }
 
     @Test
     void onlyMembersThatHaveTheDirectoryCanFail() throws Exception {
         releaseACanary();
-        members.put("build", History.EMPTY);
+        members.put("build", VersionHistory.EMPTY);
 
-        assertThat(plan().count("build", FAILED)).isEmpty();
-        assertThat(plan().count("a", FAILED)).contains(FAILED);
+        assertThat(plan().countedState("build", FAILED)).isEmpty();
+        assertThat(plan().countedState("a", FAILED)).contains(FAILED);
         assertThatThrownBy(() -> plan("build")).hasMessageContaining("none of the selected members has");
     }
 
@@ -130,12 +130,12 @@ class RollbackPlanTest {
     @Test
     void aMemberWithoutTheDirectoryGetsANamedVersionIfItIsSelectedAlone() throws Exception {
         release(GOOD, List.of("a"));
-        members.put("build", History.EMPTY);
+        members.put("build", VersionHistory.EMPTY);
 
         RollbackPlan plan = RollbackPlan.of("app", new VersionSurvey(members), List.of("build"), Optional.of("bb"));
 
         assertThat(plan.offer().isOfferedTo("build", false)).isTrue();
-        assertThat(plan.count("build", FAILED)).contains(FAILED);
+        assertThat(plan.countedState("build", FAILED)).contains(FAILED);
     }
 
     @Test

@@ -85,7 +85,7 @@ class DeathWhileReceivingTest {
                     .as("after step " + step)
                     .isEqualTo(nextListing);
             new Versions(in.resolve("app"), FileOpener.SYSTEM)
-                    .sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
+                    .prune(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
             try (Stream<Path> left = Files.list(in)) {
                 assertThat(left)
                         .as("after step " + step)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
 import dev.banyan.overlay.files.release.manifest.ManifestIndex;
 import dev.banyan.overlay.files.release.manifest.ManifestWriter;
@@ -33,8 +33,8 @@ class DirectoryFinisherTest {
             writer.add(new ManifestEntry(ManifestEntry.Kind.FILE, "a", FileModes.NONE, Instant.EPOCH, 0, "", "", ""));
             writer.finish();
             ManifestIndex index =
-                    ManifestIndex.of((at, length, into) -> Positional.read(file, at, length, into), file.size(), 0);
-            new Skeleton(holder, index).make();
+                    ManifestIndex.of((at, length, into) -> PositionalIo.read(file, at, length, into), file.size(), 0);
+            new DirectorySkeleton(holder, index).create();
             new DirectoryFinisher(root, index, false, FileOpener.SYSTEM).finish((entry, at) -> false);
         }
         assertThat(FileModes.of(root)).isEqualTo(FileModes.of(Files.createDirectory(directory.resolve("d"))));

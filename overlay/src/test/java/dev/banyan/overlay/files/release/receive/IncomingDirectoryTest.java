@@ -175,10 +175,10 @@ class IncomingDirectoryTest {
     }
 
     private static void tamper(Path file, boolean removes) throws IOException {
-        Instant before = FileStatus.changed(file);
+        Instant before = FileStatus.changeTime(file);
         do {
             Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
-        } while (FileStatus.changed(file).equals(before)); // File times can be coarse.
+        } while (FileStatus.changeTime(file).equals(before)); // File times can be coarse.
         if (removes) {
             Files.delete(file);
         }
@@ -208,7 +208,7 @@ class IncomingDirectoryTest {
         Path deep = Files.createDirectories(in.resolve(("e".repeat(199) + "/").repeat(17)));
 
         assertThatThrownBy(() -> Passage.of(original).complete(deep))
-                .satisfies(failure -> assertThat(UntrustedText.reason(failure.getMessage()))
+                .satisfies(failure -> assertThat(UntrustedText.sanitiseReason(failure.getMessage()))
                         .startsWith("cannot write")
                         .endsWith("File name too long"));
     }

@@ -66,7 +66,8 @@ public final class Passage {
 
     /** The same, sent at that time. */
     public Passage sentAt(long millis) {
-        return new Passage(sent, header.as(header.fileName(), new TransferKind.Release(sent.header(), millis)));
+        return new Passage(
+                sent, header.withNameAndKind(header.fileName(), new TransferKind.Release(sent.header(), millis)));
     }
 
     public static TransferHeader header(String name, long bytes, DirectoryHeader directory) {
@@ -91,7 +92,7 @@ public final class Passage {
                 false,
                 opener,
                 new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
-                DiskBudget.plain());
+                DiskBudget.withoutLimits());
     }
 
     public IncomingFile open(Path receiveDirectory, FileOpener opener) throws StoreException {
@@ -130,7 +131,7 @@ public final class Passage {
                 true,
                 FileOpener.SYSTEM,
                 new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
-                DiskBudget.plain());
+                DiskBudget.withoutLimits());
         complete(Destination.of(receiveDirectory, header, directories, FileOpener.SYSTEM)
                 .open(true));
     }

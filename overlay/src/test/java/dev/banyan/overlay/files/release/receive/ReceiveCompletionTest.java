@@ -55,7 +55,7 @@ class ReceiveCompletionTest {
                         false,
                         FileOpener.SYSTEM,
                         new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
-                        DiskBudget.plain()),
+                        DiskBudget.withoutLimits()),
                 new ReceivedFiles(Optional.of(state.resolve("received")), later -> {}),
                 new Hooks(settings, state.resolve("hooks"), "n", (target, version) -> {}),
                 null,
@@ -84,7 +84,7 @@ class ReceiveCompletionTest {
     private ReceiveCompletion commit(String source) throws IOException {
         ReceiveCompletion completion = transfer(source);
         Path copy = Files.writeString(in.resolve("copy"), source);
-        completion.naming(in.resolve("f"), copy, false);
+        completion.beforeFileCommit(in.resolve("f"), copy, false);
         Files.move(copy, in.resolve("f"), StandardCopyOption.ATOMIC_MOVE);
         return completion;
     }
@@ -129,7 +129,7 @@ class ReceiveCompletionTest {
     @Test
     void aCommitThatFailsUnreportedLeavesNoPendingHook() throws IOException {
         ReceiveCompletion completion = transfer("a");
-        completion.naming(in.resolve("f"), Files.writeString(in.resolve("copy"), "a"), false);
+        completion.beforeFileCommit(in.resolve("f"), Files.writeString(in.resolve("copy"), "a"), false);
         completion.transferEnded();
         stop();
 
@@ -152,7 +152,7 @@ class ReceiveCompletionTest {
     void anEndedTransferRunsNoHookAfterALaterSendOfTheSameContent() throws IOException {
         ReceiveCompletion earlier = commit("a");
         ReceiveCompletion later = transfer("b");
-        later.naming(in.resolve("f"), in.resolve("f"), true);
+        later.beforeFileCommit(in.resolve("f"), in.resolve("f"), true);
         verify(later);
         earlier.transferEnded();
 
@@ -170,7 +170,7 @@ class ReceiveCompletionTest {
 
     @Test
     void theClockReadingIsStoredBeforeTheCommit() throws IOException {
-        transfer("a").naming(in.resolve("f"), Files.writeString(in.resolve("copy"), "a"), false);
+        transfer("a").beforeFileCommit(in.resolve("f"), Files.writeString(in.resolve("copy"), "a"), false);
         stop();
         start();
 

@@ -55,7 +55,7 @@ class ReceivedFilesTest {
                 1,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        return files.announced(group, in, header.as(header.fileName(), new TransferKind.File(millis)));
+        return files.announced(group, in, header.withNameAndKind(header.fileName(), new TransferKind.File(millis)));
     }
 
     private void finish(Delivery delivery, String content) throws IOException {
@@ -88,7 +88,7 @@ class ReceivedFilesTest {
 
         restart();
 
-        assertThatThrownBy(announce("a", 1)::require).hasMessageContaining("superseded");
+        assertThatThrownBy(announce("a", 1)::checkAllowed).hasMessageContaining("superseded");
     }
 
     @Test
@@ -150,12 +150,12 @@ class ReceivedFilesTest {
         finish(announce("a", 1), "sent");
         restart();
         Delivery again = announce("a", 1);
-        again.require();
+        again.checkAllowed();
         assertThat(again.isRepeat()).isTrue();
         assertThatThrownBy(() -> finish(again, "copy")).hasMessageContaining("received earlier");
 
         Files.delete(in.resolve("f"));
-        assertThatThrownBy(again::require).hasMessageContaining("received earlier");
+        assertThatThrownBy(again::checkAllowed).hasMessageContaining("received earlier");
 
         finish(announce("b", 2), "repaired");
         assertThat(in.resolve("f")).hasContent("repaired");
@@ -164,7 +164,7 @@ class ReceivedFilesTest {
     @Test
     void theResultOfTheHookOutlastsARestart() throws IOException {
         Delivery delivery = announce("a", 1);
-        delivery.commit(false, delivery::hookIsDue);
+        delivery.commit(false, delivery::markHookDue);
         HookRun failure = HookRun.ended(4, List.of("no such service"));
         delivery.hookEnded(failure);
 
@@ -185,7 +185,7 @@ class ReceivedFilesTest {
 
         restart();
 
-        assertThatThrownBy(announce("on-offer", 1)::require).hasMessageContaining("received earlier");
+        assertThatThrownBy(announce("on-offer", 1)::checkAllowed).hasMessageContaining("received earlier");
     }
 
     @Test
@@ -208,7 +208,7 @@ class ReceivedFilesTest {
 
         restart();
 
-        assertThatThrownBy(announce("a", 1)::require).hasMessageContaining("damaged");
+        assertThatThrownBy(announce("a", 1)::checkAllowed).hasMessageContaining("damaged");
         finish(announce("c", 3), "next");
         assertThat(in.resolve("f")).hasContent("next");
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.base.platform.RawNames;
-import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
 import dev.banyan.tree.Cases;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class IgnoreRulesTest {
         String name = isDirectory ? path.substring(0, path.length() - 1) : path;
         String raw = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
 
-        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).takes(raw, isDirectory))
+        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).includes(raw, isDirectory))
                 .isEqualTo(!isLeftOut);
     }
 
@@ -165,7 +165,7 @@ class IgnoreRulesTest {
     @ParameterizedTest
     @CsvSource({"café, cafe\u0301", "cafe\u0301, café", "cafe\u0301, cafe\u0301", "cafe*, cafe\u0301"})
     void anAccentMatchesWhetherItIsComposedOrNot(String pattern, String name) {
-        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).takes(RawNames.ofText(name), false))
+        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).includes(RawNames.ofText(name), false))
                 .isFalse();
     }
 
@@ -173,10 +173,10 @@ class IgnoreRulesTest {
     void anUmlautAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
         Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.UTF_8));
         DirectoryScan.Selection rules =
-                IgnoreRules.of(temp, List.of(), List.of()).in(temp, "");
-        assertThat(rules.takes(RawNames.ofText("größe"), false)).isFalse();
-        assertThat(rules.takes("Icon\r", false)).isFalse();
-        assertThat(rules.takes("Icon", true)).isTrue();
+                IgnoreRules.of(temp, List.of(), List.of()).forDirectory(temp, "");
+        assertThat(rules.includes(RawNames.ofText("größe"), false)).isFalse();
+        assertThat(rules.includes("Icon\r", false)).isFalse();
+        assertThat(rules.includes("Icon", true)).isTrue();
     }
 
     private static List<String> names(Path root, List<String> exclude, List<String> include) throws IOException {
@@ -185,7 +185,7 @@ class IgnoreRulesTest {
                 table, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             DirectoryScan.of(root, IgnoreRules.of(root, exclude, include), false, file);
             ManifestReader reader = new ManifestReader(
-                    (position, length, into) -> Positional.read(file, position, length, into), 0, file.size(), 0);
+                    (position, length, into) -> PositionalIo.read(file, position, length, into), 0, file.size(), 0);
             List<String> names = new ArrayList<>();
             while (reader.hasNext()) {
                 names.add(reader.next().path());
@@ -290,7 +290,7 @@ class IgnoreRulesTest {
         Files.setLastModifiedTime(root, FileTime.fromMillis(0));
         DirectoryScan.Selection withoutBusy = new DirectoryScan.Selection() {
             @Override
-            public boolean takes(String path, boolean isDirectory) {
+            public boolean includes(String path, boolean isDirectory) {
                 if (!path.equals("busy")) {
                     return true;
                 }

@@ -156,7 +156,10 @@ class SendWarningsTest {
             abort("not installed: " + command);
         }
         assertThat(warnings()).contains(warning);
-        assertThat(AttributeCheck.ofFile(file)).singleElement().asString().contains(warning);
+        assertThat(AttributeCheck.warningsForFile(file))
+                .singleElement()
+                .asString()
+                .contains(warning);
         assertThat(warnings("-a b")).isEmpty();
     }
 }

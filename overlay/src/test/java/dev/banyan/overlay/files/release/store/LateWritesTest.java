@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
-import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.receive.Passage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,7 +150,7 @@ class LateWritesTest {
     }
 
     private void prune() throws IOException {
-        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE, List.of());
+        versions.prune(Instant.now().plus(VersionHistory.PRUNING_GRACE).plusSeconds(60), Pins.NONE, List.of());
     }
 
     private List<String> saved() throws IOException {

@@ -32,13 +32,13 @@ class ReceivedAreaTest {
     Path app;
 
     private final List<VersionId> pinned = new ArrayList<>();
-    private final DiskBudget budget = DiskBudget.plain();
+    private final DiskBudget budget = DiskBudget.withoutLimits();
     private Versions versions;
 
     @BeforeEach
     void register() {
         versions = new Versions(in.resolve("app"), FileOpener.SYSTEM);
-        budget.add(new ReceivedArea(
+        budget.addArea(new ReceivedArea(
                 () -> List.of(in),
                 new Pruning(InstantSource.system(), later -> {}, layout -> pinned, List.of("__pycache__"))));
     }
@@ -50,7 +50,7 @@ class ReceivedAreaTest {
         Files.writeString(app.resolve("file"), "version " + number);
         Passage.of(app).complete(in);
         StoredVersion current = versions.current().orElseThrow();
-        versions.hookSucceeded(current.metadata().id().text());
+        versions.recordHookSuccess(current.metadata().id().text());
         return current.files();
     }
 
@@ -75,7 +75,7 @@ class ReceivedAreaTest {
             send(number);
         }
         pinned.add(versions.get(1).metadata().id());
-        versions.take(versions.get(2).metadata().id());
+        versions.findAndReserve(versions.get(2).metadata().id());
         Files.setLastModifiedTime(versions.get(2).directory().resolve("about"), FileTime.fromMillis(0));
 
         assertThat(evict()).containsExactly(1, 2, 4, 5);
@@ -91,7 +91,7 @@ class ReceivedAreaTest {
             send(3);
 
             assertThat(evict()).containsExactly(1, 2, 3);
-            assertThat(versions.sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of()))
+            assertThat(versions.prune(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of()))
                     .isFalse();
         } finally {
             process.destroyForcibly().waitFor();

@@ -13,7 +13,7 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.files.release.SampleTree;
-import dev.banyan.overlay.files.release.manifest.Owners;
+import dev.banyan.overlay.files.release.manifest.OwnerApplier;
 import dev.banyan.overlay.files.release.receive.Passage;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -70,12 +70,12 @@ class VersionsTest {
         }
         Instant now = Instant.now();
 
-        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
+        versions.prune(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(1, 2, 3, 4, 5);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
+        versions.prune(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(3, 4, 5);
         send(6, 0);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
+        versions.prune(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(6);
         assertThat(in.resolve("app").resolve("file")).hasContent("version 6");
     }
@@ -87,7 +87,7 @@ class VersionsTest {
         StoredVersion arrived = deployed.add(
                 Files.createDirectory(in.resolve("holder")), versions.get(1).metadata());
 
-        deployed.sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
+        deployed.prune(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
 
         assertThat(arrived.directory()).exists();
     }
@@ -103,10 +103,10 @@ class VersionsTest {
             send(number, 2);
         }
 
-        versions.sweep(now, Pins.NONE, List.of());
-        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
+        versions.prune(now, Pins.NONE, List.of());
+        versions.prune(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(1, 2, 3, 4, 5, 6);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
+        versions.prune(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(4, 5, 6);
     }
 
@@ -117,7 +117,7 @@ class VersionsTest {
                 in.resolve("app.versions").resolve("9.removed").resolve("files"));
         Files.writeString(left.resolve("file"), "old");
 
-        versions.sweep(Instant.now(), Pins.NONE, List.of());
+        versions.prune(Instant.now(), Pins.NONE, List.of());
 
         assertThat(left.getParent()).doesNotExist();
     }
@@ -137,14 +137,14 @@ class VersionsTest {
         DirectoryHeader newer = new DirectoryHeader(DirectoryHeader.FORMAT + 1, "0".repeat(64), 10, 0, false);
 
         assertThatThrownBy(() -> Passage.receiver(FileOpener.SYSTEM)
-                        .require(in.resolve("app"), Passage.header("app", 10, newer)))
+                        .checkReceivable(in.resolve("app"), Passage.header("app", 10, newer)))
                 .hasMessageContaining("upgrade Banyan on this node");
     }
 
     @Test
     void ownersAndSpecialBitsComeWhereBothSidesWantThem() throws IOException {
         Path file = Files.writeString(app.resolve("program"), "x");
-        assumeTrue(Owners.canPreserve(), "only root can give files away");
+        assumeTrue(OwnerApplier.canPreserve(), "only root can give files away");
         Files.setAttribute(file, "unix:uid", 4711);
         Files.setAttribute(file, "unix:gid", 4712);
         Files.setAttribute(file, "unix:mode", 04755);
@@ -199,7 +199,7 @@ class VersionsTest {
         Files.writeString(own.resolve("mine"), "x");
         Files.writeString(own.resolve("mine.removed"), "x");
 
-        Passage.receiver(FileOpener.SYSTEM).sweepAll(in);
+        Passage.receiver(FileOpener.SYSTEM).pruneAndIdentifyAll(in);
 
         assertThat(own.resolve("mine")).exists();
         assertThat(own.resolve("mine.removed")).exists();
@@ -230,7 +230,7 @@ class VersionsTest {
         Path foreign = Files.createDirectories(in.resolve("app.versions/7.removed"));
         send(1, 0);
         send(2, 0);
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
+        versions.prune(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
 
         assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of(".app.versions/2/files"));
         assertThat(numbers()).containsExactly(2);
@@ -242,7 +242,7 @@ class VersionsTest {
         Passage.of(app, ".app", 0).complete(in);
         send(1, 0);
 
-        assertThat(HeldVersion.in(in, Optional.empty()))
+        assertThat(HeldVersion.listIn(in, Optional.empty()))
                 .extracting(HeldVersion::name)
                 .containsExactly(".app", "app");
     }
@@ -252,7 +252,7 @@ class VersionsTest {
         send(1, 1);
         Files.delete(in.resolve("app"));
 
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
+        versions.prune(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
 
         assertThat(in).isEmptyDirectory();
     }

@@ -39,7 +39,7 @@ class ClusterFoundingTest {
                 check.addresses().forEach(at -> effects.addAll(starting.portChecked(now, at, ports)));
             }
         }
-        return effects.contains(new MembershipEffect.Found());
+        return effects.contains(new MembershipEffect.FoundCluster());
     }
 
     @Test
@@ -49,8 +49,8 @@ class ClusterFoundingTest {
             for (MembershipCore seed : List.of(starting(self, THREE), starting(self, THREE, other))) {
                 assertThat(IntStream.range(1, 120)).noneMatch(second -> foundsAt(seed, second, PortState.OPEN));
                 long now = TimeUnit.SECONDS.toNanos(120);
-                assertThat(seed.waitsFor(now)).contains("founds no cluster yet", "reach " + self, "DNS");
-                assertThat(seed.met(now, other, new ClusterSize(2, other)))
+                assertThat(seed.describeWait(now)).contains("founds no cluster yet", "reach " + self, "DNS");
+                assertThat(seed.probeAnswered(now, other, new ClusterSize(2, other)))
                         .containsExactly(new MembershipEffect.Join(other));
             }
         }
@@ -79,7 +79,7 @@ class ClusterFoundingTest {
     @Test
     void seedsOfAnotherAuthorityDelayAColdStartOnlyAsAMajority() {
         MembershipCore right = starting("a:1", THREE);
-        right.met(0, "b:1", new ClusterSize(0, "b:1"));
+        right.probeAnswered(0, "b:1", new ClusterSize(0, "b:1"));
         right.diagnosed("c:1", Optional.of("another CA"));
         assertThat(foundsAfter(right, second -> PortState.OPEN)).isEqualTo(3);
 
@@ -114,7 +114,7 @@ class ClusterFoundingTest {
         MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
         assertThat(second.size().members()).as("draws nobody").isZero();
         assertThat(second.tick(1)).containsExactly(new MembershipEffect.Probe(List.of("a:1")));
-        second.met(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(1, "a:1"));
+        second.probeAnswered(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(1, "a:1"));
         assertThat(foundsAfter(second))
                 .as("a has gone meanwhile")
                 .isEqualTo(2 + 2 * (int) SETTINGS.probeInterval().toSeconds() + 1);
@@ -123,7 +123,7 @@ class ClusterFoundingTest {
     @Test
     void theFirstSeedDoesNotWaitForOthersThatHaveNoClusterForIt() {
         MembershipCore first = starting("a:1", List.of("a:1", "b:1", "c:1"));
-        first.met(0, "b:1", new ClusterSize(0, "b:1"));
+        first.probeAnswered(0, "b:1", new ClusterSize(0, "b:1"));
         first.incompatible("c:1", "c is too old: upgrade it");
         assertThat(foundsAfter(first)).isEqualTo(1);
     }
@@ -131,8 +131,8 @@ class ClusterFoundingTest {
     @Test
     void aSeedLeavesFoundingToAnEarlierSeedThatStartsJustBeforeItsTurn() {
         MembershipCore second = starting("b:1", THREE);
-        second.met(TimeUnit.SECONDS.toNanos(4), "a:1", new ClusterSize(0, "a:1"));
-        second.met(TimeUnit.SECONDS.toNanos(4), "c:1", new ClusterSize(0, "c:1"));
+        second.probeAnswered(TimeUnit.SECONDS.toNanos(4), "a:1", new ClusterSize(0, "a:1"));
+        second.probeAnswered(TimeUnit.SECONDS.toNanos(4), "c:1", new ClusterSize(0, "c:1"));
 
         assertThat(IntStream.range(5, 60).filter(at -> foundsAt(second, at, PortState.OPEN)))
                 .containsExactly(4 + 5);
@@ -143,7 +143,7 @@ class ClusterFoundingTest {
         MembershipCore second = starting("b:1", THREE);
 
         int founded = foundsAfter(second, at -> {
-            second.met(TimeUnit.SECONDS.toNanos(at), "a:1", new ClusterSize(0, "a:1"));
+            second.probeAnswered(TimeUnit.SECONDS.toNanos(at), "a:1", new ClusterSize(0, "a:1"));
             return PortState.CLOSED;
         });
 
@@ -161,7 +161,7 @@ class ClusterFoundingTest {
     @Test
     void anotherNodeThatLooksForAClusterIsNoAnswer() {
         MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
-        second.met(TimeUnit.SECONDS.toNanos(2), "c:1", new ClusterSize(0, "c:1"));
+        second.probeAnswered(TimeUnit.SECONDS.toNanos(2), "c:1", new ClusterSize(0, "c:1"));
         assertThat(foundsAfter(second)).isEqualTo(5);
     }
 }

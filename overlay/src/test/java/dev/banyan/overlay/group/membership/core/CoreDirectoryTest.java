@@ -36,18 +36,20 @@ class CoreDirectoryTest {
 
     @Test
     void anOutdatedMemberIsRefusedUntilItMayHaveASuccessor() {
-        directory.changed(true, List.of(old("b"), current("c")));
-        assertThat(List.of("b:1", "c:1")).filteredOn(directory::refuses).containsExactly("b:1");
+        directory.clusterChanged(true, List.of(old("b"), current("c")));
+        assertThat(List.of("b:1", "c:1"))
+                .filteredOn(directory::isOutdatedMember)
+                .containsExactly("b:1");
 
-        directory.changed(true, List.of(peer("b", true, "Down"), current("c")));
-        assertThat(directory.refuses("b:1")).isFalse();
+        directory.clusterChanged(true, List.of(peer("b", true, "Down"), current("c")));
+        assertThat(directory.isOutdatedMember("b:1")).isFalse();
     }
 
     @Test
     void theFirstEdgeWaitsUntilTheNodeHasJoined() {
         CoreDirectory restarted = directory("a", 0, 4);
         assertThat(restarted.admitEdge().orElseThrow()).contains("has not joined");
-        restarted.changed(true, List.of());
+        restarted.clusterChanged(true, List.of());
         assertThat(restarted.admitEdge()).isEmpty();
         assertThat(restarted.greeting()).isEqualTo(new CoreGreeting(1, "a:2", true));
 
@@ -60,11 +62,11 @@ class CoreDirectoryTest {
     private static int round(Map<String, CoreDirectory> nodes) {
         int probes = 0;
         for (var node : nodes.entrySet()) {
-            for (String address : node.getValue().toProbe()) {
+            for (String address : node.getValue().membersToProbe()) {
                 CoreDirectory other = nodes.get(address);
                 CoreGreeting answer = other.greeting();
-                other.greeted(node.getKey(), node.getValue().greeting());
-                node.getValue().greeted(address, answer);
+                other.greetingReceived(node.getKey(), node.getValue().greeting());
+                node.getValue().greetingReceived(address, answer);
                 probes++;
             }
         }
@@ -79,7 +81,7 @@ class CoreDirectoryTest {
             List<ClusterPeer> others = new ArrayList<>();
             names.stream().filter(other -> !other.equals(name)).forEach(other -> others.add(current(other)));
             nodes.put(name + ":1", directory(name, 0, 0));
-            nodes.get(name + ":1").changed(true, others);
+            nodes.get(name + ":1").clusterChanged(true, others);
         }
         assertThat(round(nodes)).isLessThanOrEqualTo(8 * names.size());
         assertThat(round(nodes)).isZero();
@@ -93,26 +95,26 @@ class CoreDirectoryTest {
 
     @Test
     void asksAgainForTheLinkAddressOfAMemberThatHasRestartedAndNeverAsksOldOnes() {
-        directory.changed(true, List.of(current("b"), old("c")));
-        directory.greeted("b:1", greeting(0, false));
-        assertThat(directory.toProbe()).isEmpty();
-        directory.removed("b:1");
-        assertThat(directory.toProbe()).containsExactly("b:1");
+        directory.clusterChanged(true, List.of(current("b"), old("c")));
+        directory.greetingReceived("b:1", greeting(0, false));
+        assertThat(directory.membersToProbe()).isEmpty();
+        directory.memberRemoved("b:1");
+        assertThat(directory.membersToProbe()).containsExactly("b:1");
     }
 
     @Test
     void theHighestEpochWins() {
         CoreDirectory returned = directory("a", 1, 0);
         CoreDirectory reset = directory("b", 2, 0);
-        reset.greeted("a:1", returned.greeting());
-        returned.greeted("b:1", reset.greeting());
+        reset.greetingReceived("a:1", returned.greeting());
+        returned.greetingReceived("b:1", reset.greeting());
         assertThat(List.of(returned, reset)).noneMatch(CoreDirectory::hasEdges);
     }
 
     @Test
     void advisesEdgesBeyondTwentyCoreNodes() {
-        assertThat(CoreDirectory.advice(20)).isEmpty();
-        assertThat(CoreDirectory.advice(21).orElseThrow()).contains("21 core nodes", "banyan.role = edge");
+        assertThat(CoreDirectory.sizeAdvice(20)).isEmpty();
+        assertThat(CoreDirectory.sizeAdvice(21).orElseThrow()).contains("21 core nodes", "banyan.role = edge");
     }
 
     @Test

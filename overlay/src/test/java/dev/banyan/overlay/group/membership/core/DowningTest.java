@@ -2,8 +2,8 @@ package dev.banyan.overlay.group.membership.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Observation;
-import dev.banyan.overlay.group.membership.core.ClusterPicture.Standing;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.DowningStatus;
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.Observation;
 import dev.banyan.tree.Cases;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class DowningTest {
     private static final int DOWN_AFTER = 60;
 
     private final Downing downing = new Downing(Duration.ofSeconds(DOWN_AFTER));
-    private final Map<String, Standing> members = new TreeMap<>();
+    private final Map<String, DowningStatus> members = new TreeMap<>();
     private final Set<Observation> broken = new LinkedHashSet<>();
     private final Set<String> silent = new TreeSet<>();
     private String self = "a";
@@ -32,7 +32,7 @@ class DowningTest {
     private int second;
 
     private void members(String active) {
-        active.chars().forEach(letter -> members.put(Character.toString(letter), Standing.ACTIVE));
+        active.chars().forEach(letter -> members.put(Character.toString(letter), DowningStatus.ACTIVE));
     }
 
     /** Dead, or behind a network that is: this node's side sees that nobody reaches it, and it has no news any more. */
@@ -51,9 +51,9 @@ class DowningTest {
     private Downing.Verdict look() {
         Set<String> seen = new TreeSet<>(members.keySet());
         seen.removeAll(silent);
-        return downing.judge(
+        return downing.decide(
                 TimeUnit.SECONDS.toNanos(second),
-                new ClusterPicture(self, leads, members, new ArrayList<>(broken), seen));
+                new ReachabilitySnapshot(self, leads, members, new ArrayList<>(broken), seen));
     }
 
     /** What is decided in the next seconds, up to the first decision; empty if there is none. */
@@ -144,10 +144,10 @@ class DowningTest {
         lose("b");
         assertThat(pass(DOWN_AFTER + 1)).isEqualTo("downs b");
         Downing other = new Downing(Duration.ofSeconds(DOWN_AFTER));
-        ClusterPicture seenByB =
-                new ClusterPicture("b", true, members, List.of(new Observation("b", "a")), Set.of("b"));
-        other.judge(0, seenByB);
-        assertThat(other.judge(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByB).down())
+        ReachabilitySnapshot seenByB =
+                new ReachabilitySnapshot("b", true, members, List.of(new Observation("b", "a")), Set.of("b"));
+        other.decide(0, seenByB);
+        assertThat(other.decide(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByB).down())
                 .containsExactly("a");
     }
 
@@ -165,8 +165,8 @@ class DowningTest {
     @Test
     void whoWasNeverQuiteLetInDoesNotCount() {
         members("abc");
-        members.put("x", Standing.JOINING);
-        members.put("y", Standing.JOINING);
+        members.put("x", DowningStatus.JOINING);
+        members.put("y", DowningStatus.JOINING);
         lose("cxy");
         assertThat(pass(DOWN_AFTER + 1)).isEqualTo("downs cxy");
     }
@@ -174,8 +174,8 @@ class DowningTest {
     @Test
     void whoHadTakenItsLeaveDoesNotCount() {
         members("ab");
-        members.put("x", Standing.LEAVING);
-        members.put("y", Standing.LEAVING);
+        members.put("x", DowningStatus.LEAVING);
+        members.put("y", DowningStatus.LEAVING);
         lose("xy");
         assertThat(pass(DOWN_AFTER + 1)).isEqualTo("downs xy");
     }
@@ -196,10 +196,10 @@ class DowningTest {
         assertThat(pass(DOWN_AFTER + 1)).isEqualTo("downs cd");
 
         Downing other = new Downing(Duration.ofSeconds(DOWN_AFTER));
-        ClusterPicture seenByC = new ClusterPicture(
+        ReachabilitySnapshot seenByC = new ReachabilitySnapshot(
                 "c", true, members, List.of(new Observation("c", "a"), new Observation("d", "b")), Set.of("c", "d"));
-        other.judge(0, seenByC);
-        assertThat(other.judge(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByC).downSelf())
+        other.decide(0, seenByC);
+        assertThat(other.decide(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByC).downSelf())
                 .isTrue();
     }
 
@@ -227,25 +227,26 @@ class DowningTest {
         broken.add(new Observation("b", "c"));
         broken.add(new Observation("c", "b"));
         pass(2 * DOWN_AFTER);
-        members.put("d", Standing.LEAVING);
+        members.put("d", DowningStatus.LEAVING);
         assertThat(pass((int) Downing.REMOVAL_TIMEOUT.toSeconds())).isEmpty();
         assertThat(pass(1)).isEqualTo("downs c");
-        members.put("c", Standing.DOWN);
+        members.put("c", DowningStatus.DOWN);
         assertThat(pass(DOWN_AFTER)).as("that was enough").isEmpty();
     }
 
     @Test
     void allWhoSeeABrokenPathPickTheSameEndOfIt() {
         members("abcd");
-        members.put("d", Standing.DOWN);
+        members.put("d", DowningStatus.DOWN);
         broken.add(new Observation("a", "b"));
         broken.add(new Observation("b", "a"));
         for (String observer : List.of("a", "b", "c")) {
             Downing each = new Downing(Duration.ofSeconds(DOWN_AFTER));
-            ClusterPicture picture =
-                    new ClusterPicture(observer, true, members, List.copyOf(broken), Set.of("a", "b", "c"));
-            each.judge(0, picture);
-            assertThat(each.judge(TimeUnit.SECONDS.toNanos(DOWN_AFTER), picture).down())
+            ReachabilitySnapshot picture =
+                    new ReachabilitySnapshot(observer, true, members, List.copyOf(broken), Set.of("a", "b", "c"));
+            each.decide(0, picture);
+            assertThat(each.decide(TimeUnit.SECONDS.toNanos(DOWN_AFTER), picture)
+                            .down())
                     .as("what %s decides", observer)
                     .containsExactly("b");
         }
@@ -254,7 +255,7 @@ class DowningTest {
     @Test
     void theMemberWithMostBrokenPathsGoes() {
         members("abcde");
-        members.put("e", Standing.DOWN);
+        members.put("e", DowningStatus.DOWN);
         broken.add(new Observation("b", "c"));
         broken.add(new Observation("b", "d"));
         assertThat(pass(DOWN_AFTER + 1)).isEqualTo("downs b");
@@ -263,7 +264,7 @@ class DowningTest {
     @Test
     void whatADownedMemberSaysOfOthersDoesNotCount() {
         members("abc");
-        members.put("c", Standing.DOWN);
+        members.put("c", DowningStatus.DOWN);
         broken.add(new Observation("c", "a"));
         broken.add(new Observation("c", "b"));
         assertThat(pass(10 * DOWN_AFTER)).isEmpty();
@@ -311,11 +312,11 @@ class DowningTest {
         String flaky = List.copyOf(part).get(random.nextInt(part.size()));
         Map<String, Downing> left = new TreeMap<>();
         part.forEach(member -> left.put(member, new Downing(Duration.ofSeconds(DOWN_AFTER))));
-        Map<String, Standing> cluster = new TreeMap<>();
-        Stream.of(part, lost).flatMap(Set::stream).forEach(member -> cluster.put(member, Standing.ACTIVE));
+        Map<String, DowningStatus> cluster = new TreeMap<>();
+        Stream.of(part, lost).flatMap(Set::stream).forEach(member -> cluster.put(member, DowningStatus.ACTIVE));
         for (int now = 0; now < 5 * DOWN_AFTER && !left.isEmpty(); now++) {
             int second = now;
-            Map<String, Standing> seen = new TreeMap<>(cluster);
+            Map<String, DowningStatus> seen = new TreeMap<>(cluster);
             Set<String> alive = new TreeSet<>(left.keySet());
             String leader = alive.iterator().next();
             List<Observation> broken = new ArrayList<>();
@@ -329,9 +330,9 @@ class DowningTest {
             }
             for (String member : alive) {
                 Downing.Verdict verdict = left.get(member)
-                        .judge(
+                        .decide(
                                 TimeUnit.SECONDS.toNanos(second),
-                                new ClusterPicture(member, member.equals(leader), seen, broken, alive));
+                                new ReachabilitySnapshot(member, member.equals(leader), seen, broken, alive));
                 cluster.keySet().removeAll(verdict.down());
                 left.keySet().removeAll(verdict.down());
                 if (verdict.downSelf()) {

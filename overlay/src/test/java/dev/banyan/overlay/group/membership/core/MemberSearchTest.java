@@ -21,8 +21,8 @@ class MemberSearchTest {
 
     @Test
     void mergesAllAnswers() {
-        search.answered(List.of(node(2), node(3)));
-        search.answered(List.of(node(1)));
+        search.answerReceived(List.of(node(2), node(3)));
+        search.answerReceived(List.of(node(1)));
 
         assertThat(search.members()).containsExactlyInAnyOrder(node(1), node(2), node(3));
     }
@@ -36,17 +36,18 @@ class MemberSearchTest {
 
     @Test
     void afterAnAnswerAsksOnlyNodesOlderThanAllKnownMembers() {
-        search.answered(List.of(node(2)));
-        assertThat(search.tryAsk("host:4")).isFalse();
+        search.answerReceived(List.of(node(2)));
+        assertThat(search.tryReserveQuestion("host:4")).isFalse();
         assertThat(search.nextRound(cluster(5))).containsExactly("host:1");
 
-        search.answered(List.of(node(1)));
+        search.answerReceived(List.of(node(1)));
         assertThat(search.nextRound(cluster(5))).isEmpty();
     }
 
     @Test
     void limitsTheQuestionsThatClusterEventsCause() {
-        assertThat(cluster(9).stream().filter(search::tryAsk)).containsExactly("host:1", "host:2", "host:4");
+        assertThat(cluster(9).stream().filter(search::tryReserveQuestion))
+                .containsExactly("host:1", "host:2", "host:4");
     }
 
     @Test
@@ -56,14 +57,14 @@ class MemberSearchTest {
         }
         assertThat(search.nextRound(cluster(3))).isEmpty();
 
-        search.answered(List.of(node(1)));
+        search.answerReceived(List.of(node(1)));
 
         assertThat(search.members()).contains(node(1));
     }
 
     @Test
     void aListingOfOnlyThisNodeKeepsTheAnswers() {
-        search.answered(List.of(node(2)));
+        search.answerReceived(List.of(node(2)));
         search.listed(List.of(node(3)));
 
         assertThat(search.members()).containsExactlyInAnyOrder(node(2), node(3));
@@ -74,7 +75,7 @@ class MemberSearchTest {
     void aLateAnswerDoesNotRestoreAMemberThatLeftTheListing() {
         search.listed(List.of(node(1), node(3)));
         search.listed(List.of(node(3)));
-        search.answered(List.of(node(1)));
+        search.answerReceived(List.of(node(1)));
 
         assertThat(search.members()).containsExactly(node(3));
         assertThat(search.isFinished()).isTrue();
@@ -82,7 +83,7 @@ class MemberSearchTest {
 
     @Test
     void limitsTheNumberOfIntroducedMembers() {
-        search.answered(IntStream.range(1, 2 * MemberSearch.INTRODUCED_MAX)
+        search.answerReceived(IntStream.range(1, 2 * MemberSearch.INTRODUCED_MAX)
                 .mapToObj(MemberSearchTest::node)
                 .toList());
 
@@ -93,9 +94,9 @@ class MemberSearchTest {
     void forgetsAMemberThatFailsBeforeAnyListingNamesIt() {
         NodeId self = new NodeId("b", 1, "host:2");
         MemberSearch young = new MemberSearch(self);
-        young.answered(List.of(new NodeId("a", 1, "host:1")));
+        young.answerReceived(List.of(new NodeId("a", 1, "host:1")));
 
-        young.lost("host:1");
+        young.memberLost("host:1");
 
         assertThat(young.members()).containsExactly(self);
     }

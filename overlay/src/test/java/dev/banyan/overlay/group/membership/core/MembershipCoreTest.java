@@ -36,7 +36,7 @@ class MembershipCoreTest {
     }
 
     private List<MembershipEffect> changed(NodeId... others) {
-        return core.changed(
+        return core.clusterChanged(
                 nowNanos, true, Stream.of(others).map(MembershipCoreTest::peer).toList());
     }
 
@@ -47,7 +47,7 @@ class MembershipCoreTest {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             effects.addAll(core.tick(nowNanos));
         }
-        effects.removeIf(e -> e instanceof MembershipEffect.Remember
+        effects.removeIf(e -> e instanceof MembershipEffect.SaveAddresses
                 || e instanceof MembershipEffect.Probe
                 || e instanceof MembershipEffect.Diagnose);
         return effects;
@@ -57,7 +57,7 @@ class MembershipCoreTest {
     private List<MembershipEffect> downed(NodeId... known) {
         core.started(nowNanos);
         changed(known);
-        core.removed(nowNanos);
+        core.selfRemoved(nowNanos);
         return core.started(nowNanos);
     }
 
@@ -93,7 +93,7 @@ class MembershipCoreTest {
         assertThat(pass(15)).isEmpty();
 
         core.quarantined(nowNanos, "s1:1");
-        core.met(nowNanos, "s2:1", new ClusterSize(3, "s2:1"));
+        core.probeAnswered(nowNanos, "s2:1", new ClusterSize(3, "s2:1"));
         assertThat(pass(12)).isEmpty();
     }
 
@@ -119,20 +119,20 @@ class MembershipCoreTest {
                 .last()
                 .satisfies(warning -> assertThat(((MembershipEffect.Warn) warning).message())
                         .contains("node local", "10.0.0.7:1", reason));
-        assertThat(unreachable.waitsFor(0)).contains(reason);
+        assertThat(unreachable.describeWait(0)).contains(reason);
 
         MembershipCore amongNeighbours =
                 new MembershipCore(local, List.of("localhost:1", "[::1]:1"), List.of(), SETTINGS, FIRST_TURN);
         assertThat(amongNeighbours.started(0)).singleElement().isInstanceOf(MembershipEffect.Probe.class);
-        assertThat(amongNeighbours.waitsFor(0)).doesNotContain("127.0.0.1");
+        assertThat(amongNeighbours.describeWait(0)).doesNotContain("127.0.0.1");
     }
 
     @Test
     void aNodeWithoutSeedsFoundsACluster() {
         MembershipCore founder = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
-        assertThat(founder.started(0)).containsExactly(new MembershipEffect.Found());
+        assertThat(founder.started(0)).containsExactly(new MembershipEffect.FoundCluster());
         MembershipCore onlySeed = new MembershipCore(SELF, List.of(SELF.address()), List.of(), SETTINGS, FIRST_TURN);
-        assertThat(onlySeed.started(0)).containsExactly(new MembershipEffect.Found());
+        assertThat(onlySeed.started(0)).containsExactly(new MembershipEffect.FoundCluster());
     }
 
     @Test
@@ -164,7 +164,9 @@ class MembershipCoreTest {
                                     core.portChecked(now, at, open.test(at) ? PortState.OPEN : PortState.CLOSED)));
                 } else if (effect instanceof MembershipEffect.Probe probe) {
                     probed.addAll(probe.addresses());
-                    probe.addresses().stream().filter(open).forEach(at -> core.met(now, at, new ClusterSize(0, at)));
+                    probe.addresses().stream()
+                            .filter(open)
+                            .forEach(at -> core.probeAnswered(now, at, new ClusterSize(0, at)));
                 }
             }
         }
@@ -208,24 +210,24 @@ class MembershipCoreTest {
         core.treeChanged("g", new TreeEvent.RootChanged(edge));
         assertThat(downed(node("a", 1)))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
-        assertThat(pass(29)).containsExactly(new MembershipEffect.Found());
+        assertThat(pass(29)).containsExactly(new MembershipEffect.FoundCluster());
     }
 
     @Test
     void keepsTheMembersForTheNextLifeWheneverTheyChange() {
         core.started(0);
         changed(node("a", 1));
-        assertThat(core.tick(1)).containsExactly(new MembershipEffect.Remember(List.of("host1:1")));
+        assertThat(core.tick(1)).containsExactly(new MembershipEffect.SaveAddresses(List.of("host1:1")));
         assertThat(core.tick(2)).isEmpty();
         changed(node("a", 1), node("b", 2));
-        assertThat(core.tick(3)).containsExactly(new MembershipEffect.Remember(List.of("host1:1", "host2:1")));
+        assertThat(core.tick(3)).containsExactly(new MembershipEffect.SaveAddresses(List.of("host1:1", "host2:1")));
     }
 
     @Test
     void aDownedNodeRebuildsAndTriesEverybodyItKnew() {
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        assertThat(core.removed(nowNanos)).singleElement().isInstanceOf(MembershipEffect.Rebuild.class);
+        assertThat(core.selfRemoved(nowNanos)).singleElement().isInstanceOf(MembershipEffect.Rebuild.class);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1", "host2:1")));
     }
@@ -234,11 +236,11 @@ class MembershipCoreTest {
     void fellowsThatAreDownedWithItArePlacesToComeBackTo() {
         core.started(0);
         changed(node("a", 1));
-        core.changed(
+        core.clusterChanged(
                 nowNanos,
                 true,
                 List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.3.0", false)));
-        core.removed(nowNanos);
+        core.selfRemoved(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
     }
@@ -247,11 +249,11 @@ class MembershipCoreTest {
     void aMemberThatLeftIsNoPlaceToComeBackTo() {
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        core.changed(
+        core.clusterChanged(
                 nowNanos,
                 true,
                 List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.3.0", false)));
-        core.removed(nowNanos);
+        core.selfRemoved(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host2:1")));
     }
@@ -260,8 +262,8 @@ class MembershipCoreTest {
     void aFounderThatWasDownedDoesNotFoundAnotherClusterAtOnce() {
         MembershipCore founder = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
         founder.started(0);
-        founder.changed(0, true, List.of(peer(node("a", 1))));
-        founder.removed(0);
+        founder.clusterChanged(0, true, List.of(peer(node("a", 1))));
+        founder.selfRemoved(0);
         assertThat(founder.started(0)).containsExactly(new MembershipEffect.Probe(List.of("host1:1")));
     }
 
@@ -270,17 +272,17 @@ class MembershipCoreTest {
         core.treeChanged("g", new TreeEvent.RootChanged(SELF));
         downed(node("a", 1));
         assertThat(pass(14)).isEmpty();
-        assertThat(pass(10)).containsExactly(new MembershipEffect.Found());
+        assertThat(pass(10)).containsExactly(new MembershipEffect.FoundCluster());
 
         MembershipCore other = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
         other.treeChanged("g", new TreeEvent.RootChanged(node("a", 1)));
         other.started(0);
-        other.changed(0, true, List.of(peer(node("a", 1))));
-        other.removed(0);
+        other.clusterChanged(0, true, List.of(peer(node("a", 1))));
+        other.selfRemoved(0);
         other.started(0);
         for (long second = 1; second < 29; second++) {
             assertThat(other.tick(TimeUnit.SECONDS.toNanos(second)))
-                    .doesNotHaveAnyElementsOfTypes(MembershipEffect.Found.class);
+                    .doesNotHaveAnyElementsOfTypes(MembershipEffect.FoundCluster.class);
         }
     }
 
@@ -289,18 +291,18 @@ class MembershipCoreTest {
     void aDownedNodeInNoGroupFoundsAClusterIfNobodyElseDoes() {
         downed(node("a", 1));
         assertThat(pass(14)).isEmpty();
-        assertThat(pass(15)).containsExactly(new MembershipEffect.Found());
+        assertThat(pass(15)).containsExactly(new MembershipEffect.FoundCluster());
     }
 
     @Test
     void joinsAtTheFirstPlaceThatIsInAClusterAndAtAnotherIfThatDoesNotTakeItIn() {
         ClusterSize cluster = new ClusterSize(2, "s1:1");
         core.started(0);
-        assertThat(core.met(0, "s2:1", new ClusterSize(0, "s2:1"))).isEmpty();
-        assertThat(core.met(0, "x:1", cluster)).as("a stranger").isEmpty();
-        assertThat(core.met(0, "s1:1", cluster)).containsExactly(new MembershipEffect.Join("s1:1"));
-        assertThat(core.met(1, "s2:1", cluster)).isEmpty();
-        assertThat(core.met(TimeUnit.SECONDS.toNanos(10), "s2:1", cluster))
+        assertThat(core.probeAnswered(0, "s2:1", new ClusterSize(0, "s2:1"))).isEmpty();
+        assertThat(core.probeAnswered(0, "x:1", cluster)).as("a stranger").isEmpty();
+        assertThat(core.probeAnswered(0, "s1:1", cluster)).containsExactly(new MembershipEffect.Join("s1:1"));
+        assertThat(core.probeAnswered(1, "s2:1", cluster)).isEmpty();
+        assertThat(core.probeAnswered(TimeUnit.SECONDS.toNanos(10), "s2:1", cluster))
                 .containsExactly(new MembershipEffect.Join("s2:1"));
     }
 
@@ -312,31 +314,36 @@ class MembershipCoreTest {
                 .satisfies(said -> assertThat(((MembershipEffect.Warn) said).message())
                         .isEqualTo("node self ignores an incompatible node: s1:1 is too old: upgrade it"));
         assertThat(core.incompatible("s1:1", "s1:1 is too old: upgrade it")).isEmpty();
-        assertThat(core.waitsFor(0)).contains("s1:1 is too old: upgrade it");
+        assertThat(core.describeWait(0)).contains("s1:1 is too old: upgrade it");
         assertThat(core.obstacle()).as("the other seed may take it in").isEmpty();
         core.incompatible("s2:1", "s2:1 is too old: upgrade it");
         assertThat(core.obstacle()).contains("s1:1 is too old: upgrade it; s2:1 is too old: upgrade it");
 
-        assertThat(core.met(0, "s1:1", new ClusterSize(1, "s1:1"))).containsExactly(new MembershipEffect.Join("s1:1"));
+        assertThat(core.probeAnswered(0, "s1:1", new ClusterSize(1, "s1:1")))
+                .containsExactly(new MembershipEffect.Join("s1:1"));
         assertThat(core.obstacle()).isEmpty();
     }
 
     /** The cluster as the others see it when that one does not answer. */
-    private static ClusterPicture without(String lost, String... reached) {
-        Map<String, ClusterPicture.Standing> members = new TreeMap<>();
-        members.put(SELF.address(), ClusterPicture.Standing.ACTIVE);
-        members.put(lost, ClusterPicture.Standing.ACTIVE);
-        Stream.of(reached).forEach(address -> members.put(address, ClusterPicture.Standing.ACTIVE));
+    private static ReachabilitySnapshot without(String lost, String... reached) {
+        Map<String, ReachabilitySnapshot.DowningStatus> members = new TreeMap<>();
+        members.put(SELF.address(), ReachabilitySnapshot.DowningStatus.ACTIVE);
+        members.put(lost, ReachabilitySnapshot.DowningStatus.ACTIVE);
+        Stream.of(reached).forEach(address -> members.put(address, ReachabilitySnapshot.DowningStatus.ACTIVE));
         Set<String> seenBy = new TreeSet<>(List.of(reached));
-        return new ClusterPicture(
-                SELF.address(), true, members, List.of(new ClusterPicture.Observation(SELF.address(), lost)), seenBy);
+        return new ReachabilitySnapshot(
+                SELF.address(),
+                true,
+                members,
+                List.of(new ReachabilitySnapshot.Observation(SELF.address(), lost)),
+                seenBy);
     }
 
     @Test
     void aMemberThatDoesNotAnswerForSoLongIsDowned() {
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        ClusterPicture picture = without("host1:1", "host2:1");
+        ReachabilitySnapshot picture = without("host1:1", "host2:1");
         assertThat(core.someUnreachable(0, picture)).isEmpty();
         assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(60), picture))
                 .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
@@ -347,34 +354,34 @@ class MembershipCoreTest {
         core.treeChanged("g", new TreeEvent.RootChanged(SELF));
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        ClusterPicture picture = without("host1:1", "host2:1");
-        ClusterPicture alone = new ClusterPicture(
+        ReachabilitySnapshot picture = without("host1:1", "host2:1");
+        ReachabilitySnapshot alone = new ReachabilitySnapshot(
                 picture.self(), true, picture.members(), picture.unreachable(), Set.of(SELF.address()));
         core.someUnreachable(0, alone);
         nowNanos = TimeUnit.SECONDS.toNanos(60);
         core.someUnreachable(nowNanos, alone);
         assertThat(pass(1)).containsExactly(new MembershipEffect.DownSelf());
-        assertThat(core.removed(nowNanos))
+        assertThat(core.selfRemoved(nowNanos))
                 .singleElement()
                 .satisfies(effect ->
                         assertThat(((MembershipEffect.Rebuild) effect).cause()).contains("majority", "60 s"));
         core.started(nowNanos);
-        assertThat(pass(5)).containsExactly(new MembershipEffect.Found());
+        assertThat(pass(5)).containsExactly(new MembershipEffect.FoundCluster());
     }
 
     @Test
     void aStarvedNodeWaitsEightTimesAsLongBeforeItStepsOut() {
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        ClusterPicture picture = without("host1:1", "host2:1");
-        ClusterPicture alone = new ClusterPicture(
+        ReachabilitySnapshot picture = without("host1:1", "host2:1");
+        ReachabilitySnapshot alone = new ReachabilitySnapshot(
                 picture.self(), true, picture.members(), picture.unreachable(), Set.of(SELF.address()));
         core.someUnreachable(0, alone);
 
         for (int second = 1; second <= 480; second++) {
             assertThat(core.size().members()).as("at %d s", second).isPositive();
             nowNanos = TimeUnit.SECONDS.toNanos(second);
-            core.elapsed(nowNanos, true);
+            core.advanceTime(nowNanos, true);
             core.someUnreachable(nowNanos, alone);
         }
 
@@ -385,9 +392,9 @@ class MembershipCoreTest {
     void theTimeoutRunsAtTheFullRateAgainWhenStarvationEnds() {
         core.started(0);
         changed(node("a", 1), node("b", 2));
-        ClusterPicture picture = without("host1:1", "host2:1");
+        ReachabilitySnapshot picture = without("host1:1", "host2:1");
         core.someUnreachable(0, picture);
-        core.elapsed(TimeUnit.SECONDS.toNanos(80), true);
+        core.advanceTime(TimeUnit.SECONDS.toNanos(80), true);
 
         assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(129), picture)).isEmpty();
         assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(130), picture))
@@ -399,10 +406,10 @@ class MembershipCoreTest {
         core.treeChanged("g", new TreeEvent.RootChanged(SELF));
         downed(node("a", 1));
         nowNanos = TimeUnit.SECONDS.toNanos(8 * 13);
-        core.elapsed(nowNanos, true);
+        core.advanceTime(nowNanos, true);
 
-        assertThat(pass(1)).doesNotContain(new MembershipEffect.Found());
-        assertThat(pass(1)).contains(new MembershipEffect.Found());
+        assertThat(pass(1)).doesNotContain(new MembershipEffect.FoundCluster());
+        assertThat(pass(1)).contains(new MembershipEffect.FoundCluster());
     }
 
     /** A member whose cluster has given up a node at that address. */
@@ -410,9 +417,9 @@ class MembershipCoreTest {
         MembershipCore member = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
         List<ClusterPeer> left = Stream.of(others).map(MembershipCoreTest::peer).toList();
         member.started(0);
-        member.changed(
+        member.clusterChanged(
                 0, true, List.of(new ClusterPeer("lost", address, "Down", false, false, false, true, "0.3.0", false)));
-        member.changed(0, true, left);
+        member.clusterChanged(0, true, left);
         return member;
     }
 
@@ -436,7 +443,7 @@ class MembershipCoreTest {
     void oneOfTwoThatTookEachOtherForDeadGoesOverToTheOther() {
         MembershipCore first = givingUp("a:1");
         assertThat(goesOverAfter(first)).isEqualTo(31);
-        first.removed(0);
+        first.selfRemoved(0);
         assertThat(first.started(0)).containsExactly(new MembershipEffect.Probe(List.of("a:1")));
         assertThat(goesOverAfter(givingUp("x:1")))
                 .as("the lower address waits for the other")
@@ -446,10 +453,10 @@ class MembershipCoreTest {
     @Test
     void nobodyGoesOverToOneThatAnswersOrHasCome() {
         MembershipCore met = givingUp("a:1");
-        met.met(0, "a:1", new ClusterSize(1, "x:1"));
+        met.probeAnswered(0, "a:1", new ClusterSize(1, "x:1"));
         assertThat(goesOverAfter(met)).isZero();
         MembershipCore joined = givingUp("a:1");
-        joined.changed(0, true, List.of(peer(new NodeId("lost", 2, "a:1"))));
+        joined.clusterChanged(0, true, List.of(peer(new NodeId("lost", 2, "a:1"))));
         assertThat(goesOverAfter(joined)).isZero();
     }
 
@@ -461,7 +468,7 @@ class MembershipCoreTest {
     @Test
     void theDeadMembersOfAClusterDrawNobody() {
         core.started(0);
-        core.changed(
+        core.clusterChanged(
                 0,
                 true,
                 List.of(
@@ -475,7 +482,7 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1));
         assertThat(core.size().members()).isEqualTo(2);
-        core.met(nowNanos, "x:1", new ClusterSize(3, "x:1"));
+        core.probeAnswered(nowNanos, "x:1", new ClusterSize(3, "x:1"));
         assertThat(core.size().members()).isZero();
     }
 
@@ -493,7 +500,7 @@ class MembershipCoreTest {
         MembershipCore many = new MembershipCore(
                 SELF, List.of("s1:1", "s2:1", "s3:1", "host1:1"), List.of("f1:1", "f2:1"), SETTINGS, FIRST_TURN);
         many.started(0);
-        many.changed(0, true, List.of(peer(node("a", 1))));
+        many.clusterChanged(0, true, List.of(peer(node("a", 1))));
         assertThat(probed(many, 10)).containsExactly("s1:1", "s2:1", "s3:1", "f1:1");
         assertThat(probed(many, 15)).isEmpty();
         assertThat(probed(many, 20)).containsExactly("f2:1", "s1:1", "s2:1", "s3:1");
@@ -502,7 +509,7 @@ class MembershipCoreTest {
     @Test
     void aMemberProbesAMissingSeedEveryTimeHoweverManyAddressesItRemembers() {
         MembershipCore member = starting("z:1", List.of("s1:1"), remembered(2000));
-        member.changed(0, true, List.of());
+        member.clusterChanged(0, true, List.of());
         for (int second = 10; second <= 100; second += 10) {
             assertThat(probed(member, second)).contains("s1:1").hasSizeLessThanOrEqualTo(4);
         }
@@ -519,17 +526,17 @@ class MembershipCoreTest {
     void membersOfTheSmallerPartMoveToTheLargerOne() {
         core.started(0);
         changed(node("a", 1));
-        core.met(nowNanos, "x:1", new ClusterSize(3, "x:1"));
+        core.probeAnswered(nowNanos, "x:1", new ClusterSize(3, "x:1"));
         assertThat(pass(10)).containsExactly(new MembershipEffect.DownSelf());
-        assertThat(core.removed(nowNanos))
+        assertThat(core.selfRemoved(nowNanos))
                 .singleElement()
                 .satisfies(effect -> assertThat(((MembershipEffect.Rebuild) effect).cause())
                         .contains("3 members at x:1", "2 in this one"));
         core.started(nowNanos);
         ClusterSize leftBehind = new ClusterSize(1, "host1:1");
-        assertThat(core.met(nowNanos, "host1:1", leftBehind)).isEmpty();
+        assertThat(core.probeAnswered(nowNanos, "host1:1", leftBehind)).isEmpty();
         assertThat(pass(20)).isEmpty();
-        assertThat(core.met(nowNanos, "host1:1", leftBehind))
+        assertThat(core.probeAnswered(nowNanos, "host1:1", leftBehind))
                 .as("x has gone")
                 .containsExactly(new MembershipEffect.Join("host1:1"));
     }
@@ -538,7 +545,7 @@ class MembershipCoreTest {
     void goesAllTheSameIfItsClusterDoesNotLetItGo() {
         core.started(0);
         changed(node("a", 1));
-        core.met(nowNanos, "x:1", new ClusterSize(3, "x:1"));
+        core.probeAnswered(nowNanos, "x:1", new ClusterSize(3, "x:1"));
         assertThat(pass(30)).hasSize(2).last().isInstanceOf(MembershipEffect.Rebuild.class);
     }
 
@@ -546,11 +553,11 @@ class MembershipCoreTest {
     void membersOfTheLargerPartStayAndOfTwoOfOneSizeTheLowerAddressDecides() {
         core.started(0);
         changed(node("a", 1));
-        core.met(nowNanos, "x:1", new ClusterSize(1, "x:1"));
-        core.met(nowNanos, "x:1", new ClusterSize(2, "x:1"));
-        core.met(nowNanos, "host1:1", new ClusterSize(9, "host1:1"));
+        core.probeAnswered(nowNanos, "x:1", new ClusterSize(1, "x:1"));
+        core.probeAnswered(nowNanos, "x:1", new ClusterSize(2, "x:1"));
+        core.probeAnswered(nowNanos, "host1:1", new ClusterSize(9, "host1:1"));
         assertThat(pass(100)).isEmpty();
-        core.met(nowNanos, "a:1", new ClusterSize(2, "a:1"));
+        core.probeAnswered(nowNanos, "a:1", new ClusterSize(2, "a:1"));
         assertThat(pass(12)).first().isEqualTo(new MembershipEffect.DownSelf());
     }
 
@@ -561,14 +568,14 @@ class MembershipCoreTest {
         assertThat(pass(9)).isEmpty();
         assertThat(pass(3))
                 .singleElement()
-                .satisfies(effect -> assertThat(((MembershipEffect.GiveUp) effect).reason())
+                .satisfies(effect -> assertThat(((MembershipEffect.StopNode) effect).reason())
                         .contains("self", "host3:1", "banyan.name"));
     }
 
     @Test
     void theDeadFormerLifeOfANodeIsNoConflict() {
         core.started(0);
-        core.changed(
+        core.clusterChanged(
                 0, true, List.of(new ClusterPeer("self", "host3:1", "Up", true, false, false, true, "0.3.0", false)));
         assertThat(pass(60)).isEmpty();
     }
@@ -578,7 +585,7 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1));
         core.leaving();
-        assertThat(core.removed(nowNanos)).isEmpty();
+        assertThat(core.selfRemoved(nowNanos)).isEmpty();
         assertThat(pass(100)).isEmpty();
     }
 
@@ -589,8 +596,8 @@ class MembershipCoreTest {
     @Test
     void aStartingNodeStopsIfItsClusterHasAnOutdatedMember() {
         core.started(0);
-        assertThat(core.changed(0, false, List.of(outdated())))
-                .containsExactly(new MembershipEffect.GiveUp(
+        assertThat(core.clusterChanged(0, false, List.of(outdated())))
+                .containsExactly(new MembershipEffect.StopNode(
                         "its cluster has a member that is too old, old at host9:1 (Banyan 0.2.0): upgrade it to 0.3.0"
                                 + " first, or stop all nodes and upgrade them together"));
     }
@@ -599,12 +606,12 @@ class MembershipCoreTest {
     void aMemberWarnsOnceOfAnOutdatedNodeThatAnotherHasAdmitted() {
         core.started(0);
         changed();
-        assertThat(core.changed(0, true, List.of(outdated())))
+        assertThat(core.clusterChanged(0, true, List.of(outdated())))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         MembershipEffect.Warn.class,
                         warning -> assertThat(warning.message()).contains("old at host9:1", "0.3.0 first"));
-        assertThat(core.changed(0, true, List.of(outdated(), peer(node("a", 1)))))
+        assertThat(core.clusterChanged(0, true, List.of(outdated(), peer(node("a", 1)))))
                 .isEmpty();
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the shipped cores on links that deliver in a seeded random order, break and come back. */
 class RecordSimulationTest {
     private static final int[] SEEDS = Cases.seeds(200);
-    private static final String AUTHORITY = RecordId.AUTHORITY + "ca";
+    private static final String AUTHORITY = RecordId.CA_PREFIX + "ca";
     private static final String REVOKED = "revoked/";
     private static final byte[] SIGNED = {1};
 
@@ -96,7 +96,7 @@ class RecordSimulationTest {
         assertThat(later.stamp().sequence()).isEqualTo(8);
         for (Node node : network.nodes) {
             assertThat(node.core.table().winner("release", "n0"::equals)).contains(later);
-            assertThat(node.core.table().of("evil")).hasSize(RecordTable.QUOTA);
+            assertThat(node.core.table().recordsBy("evil")).hasSize(RecordTable.NODE_QUOTA);
             assertThat(node.core.table().digest()).isEqualTo(victim.core.table().digest());
             assertThat(node.verifications).isLessThan(200);
         }
@@ -226,7 +226,7 @@ class RecordSimulationTest {
     @Test
     void anHonestAuthorIsToldWhenItsQuotaIsExhausted() {
         RecordCore core = new Network(0, 1).any().core;
-        for (int i = 0; i < RecordTable.QUOTA; i++) {
+        for (int i = 0; i < RecordTable.NODE_QUOTA; i++) {
             core.write(record("n0", "k" + i, 1, ""));
         }
 
@@ -348,7 +348,7 @@ class RecordSimulationTest {
         }
 
         void review() {
-            toReview.forEach(author -> core.review(author, this::isVoid));
+            toReview.forEach(author -> core.recheckAuthor(author, this::isVoid));
             toReview.clear();
         }
 
@@ -377,7 +377,7 @@ class RecordSimulationTest {
         }
 
         @Override
-        public void held(int link, Predicate<RecordStamp> which) {
+        public void peerHolds(int link, Predicate<RecordStamp> which) {
             onHeld.accept(which);
         }
 

@@ -15,14 +15,14 @@ class RecordTableTest {
     @Test
     void imagesAndDeploymentsHaveSeparateQuotas() {
         for (int index = 0; index < RecordTable.IMAGE_QUOTA; index++) {
-            assertThat(put(RecordTable.IMAGES + (100 + index))).isEmpty();
+            assertThat(put(RecordTable.IMAGE_KEY_PREFIX + (100 + index))).isEmpty();
         }
-        for (int index = 0; index < RecordTable.QUOTA; index++) {
+        for (int index = 0; index < RecordTable.NODE_QUOTA; index++) {
             assertThat(put("deploy/" + (100 + index))).isEmpty();
         }
 
-        assertThat(put("deploy/0")).contains(new RecordId("ci", "deploy/" + (99 + RecordTable.QUOTA)));
-        assertThat(put(RecordTable.IMAGES + 0))
-                .contains(new RecordId("ci", RecordTable.IMAGES + (99 + RecordTable.IMAGE_QUOTA)));
+        assertThat(put("deploy/0")).contains(new RecordId("ci", "deploy/" + (99 + RecordTable.NODE_QUOTA)));
+        assertThat(put(RecordTable.IMAGE_KEY_PREFIX + 0))
+                .contains(new RecordId("ci", RecordTable.IMAGE_KEY_PREFIX + (99 + RecordTable.IMAGE_QUOTA)));
     }
 }

@@ -377,7 +377,7 @@ class SeedCoreTest {
             }
 
             @Override
-            public void natTested(String publicAddress) {
+            public void publicAddressChanged(String publicAddress) {
                 publicAddresses.add(publicAddress);
             }
 
@@ -406,7 +406,7 @@ class SeedCoreTest {
             }
 
             @Override
-            public void inform(String message) {
+            public void logInfo(String message) {
                 notices.add(message);
             }
 
@@ -432,7 +432,7 @@ class SeedCoreTest {
         }
 
         @Override
-        public Optional<String> edgeObstacle() {
+        public Optional<String> edgeRefusalReason() {
             return obstacle;
         }
 

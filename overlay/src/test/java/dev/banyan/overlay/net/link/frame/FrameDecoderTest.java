@@ -45,7 +45,7 @@ class FrameDecoderTest {
     }
 
     private static byte[] encoded(int type, byte[] payload) {
-        ByteBuf buffer = FrameEncoder.whole(UnpooledByteBufAllocator.DEFAULT, type, payload);
+        ByteBuf buffer = FrameEncoder.encode(UnpooledByteBufAllocator.DEFAULT, type, payload);
         byte[] bytes = ByteBufUtil.getBytes(buffer);
         buffer.release();
         return bytes;
@@ -88,7 +88,7 @@ class FrameDecoderTest {
                 frames.get(i).release();
                 assertThat(frames.get(i).payload().refCnt()).isZero();
             }
-            assertThat(decoder.midFrame()).isFalse();
+            assertThat(decoder.isMidFrame()).isFalse();
             frames.clear();
             wire.release();
         }
@@ -117,7 +117,7 @@ class FrameDecoderTest {
                         .writeByte(1));
         assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory())
                 .isLessThanOrEqualTo(65_536);
-        assertThat(decoder.midFrame()).isTrue();
+        assertThat(decoder.isMidFrame()).isTrue();
         decoder.stop();
         assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory())
                 .isZero();

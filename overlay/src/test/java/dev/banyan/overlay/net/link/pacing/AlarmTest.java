@@ -38,7 +38,7 @@ class AlarmTest {
     }
 
     private void at(long millis) {
-        alarm.at(TimeUnit.MILLISECONDS.toNanos(millis));
+        alarm.fireBy(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test
@@ -63,7 +63,7 @@ class AlarmTest {
 
     @Test
     void neverRingsWhenThatIsForgottenOrNothingWasAskedFor() {
-        alarm.at(TreeProtocol.NEVER);
+        alarm.fireBy(TreeProtocol.NEVER);
         at(100);
         alarm.cancel();
 

@@ -66,7 +66,7 @@ class PacerCoreTest {
         long bytes = 0;
         core.request("a", core.quantum(1));
         for (long now = 0; now < 5_000 * MS; now += MS) {
-            core.passed(passedBitsPerSecond / 8000, now);
+            core.chargeUnpaced(passedBitsPerSecond / 8000, now);
             PacerCore.Grant<String> grant = core.next(now);
             while (grant != null) {
                 bytes += grant.bytes();
@@ -88,7 +88,7 @@ class PacerCoreTest {
     @Test
     void whatPassesByAtOnceIsOwedForLonger() {
         PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, sender -> 1, 0);
-        core.passed(400_000, 0);
+        core.chargeUnpaced(400_000, 0);
         core.request("a", 1_000_000);
         long bytes = 0;
         for (long now = 0; now < 350 * MS; now += MS) {
@@ -101,7 +101,7 @@ class PacerCoreTest {
     @Test
     void whatPassedWhileNobodyAskedHasBeenPaidForMeanwhile() {
         PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, sender -> 1, 0);
-        core.passed(30_000_000, 60_000 * MS);
+        core.chargeUnpaced(30_000_000, 60_000 * MS);
         core.request("a", 1_000_000);
         assertThat(core.next(60_000 * MS)).isNotNull();
         assertThat(core.waitNanos(60_000 * MS)).isLessThanOrEqualTo(2 * MS);
@@ -147,16 +147,16 @@ class PacerCoreTest {
         core.request("a", 3_000);
         assertThat(core.next(0)).isNotNull();
         assertThat(core.waitNanos(0)).isEqualTo(1024 * 8 * 1_000L * MS / 1_000);
-        core.rate(8_192_000, 0);
+        core.setRate(8_192_000, 0);
         assertThat(core.waitNanos(0)).isEqualTo(MS);
-        core.rate(0, 0);
+        core.setRate(0, 0);
         assertThat(core.waitNanos(0)).isZero();
     }
 
     @Test
     void followsAChangedRate() {
         PacerCore<String> core = new PacerCore<>(1_000_000, MS, sender -> 1, 0);
-        core.rate(100_000_000, 0);
+        core.setRate(100_000_000, 0);
         Map<String, Long> sent = run(core, 1, 1_000 * MS, 0);
         assertThat(sent.getOrDefault("s0", 0L) * 8.0).isCloseTo(100e6, within(1.5e6));
     }

@@ -16,11 +16,11 @@ public record BodyExtent(long start, long end) {
             return Optional.of(new BodyExtent(0, length.getAsLong()));
         }
         if (response.status() != ResponseHead.PARTIAL_CONTENT
-                || response.firstByte().isEmpty()) {
+                || response.firstByteOffset().isEmpty()) {
             return Optional.empty();
         }
-        long start = response.firstByte().getAsLong();
-        long labelledBytes = response.lastByte().orElseThrow() + 1 - start;
+        long start = response.firstByteOffset().getAsLong();
+        long labelledBytes = response.lastByteOffset().orElseThrow() + 1 - start;
         long bytes = length.orElse(labelledBytes);
         return bytes > 0 && bytes <= labelledBytes
                 ? Optional.of(new BodyExtent(start, start + bytes))

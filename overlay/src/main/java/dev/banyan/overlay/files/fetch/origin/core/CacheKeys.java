@@ -16,21 +16,21 @@ public final class CacheKeys {
     private static final int CHARS_MAX = 400;
 
     /** The prefix of the keys of content whose origin does not state its length. */
-    public static final String UNSIZED = "unsized ";
+    public static final String UNSIZED_PREFIX = "unsized ";
 
     /**
      * The prefix of keys that consist of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone cannot read a
      * pushed image. The key names the image because a manifest can list blobs that its author does not have, such as foreign layers.
      */
-    public static final String PUSHED = "pushed ";
+    public static final String PUSHED_PREFIX = "pushed ";
 
     private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
 
     private CacheKeys() {}
 
-    /** Returns the digest of the blob in a {@link #PUSHED} key, and any other key as it is. */
+    /** Returns the digest of the blob in a {@link #PUSHED_PREFIX} key, and any other key as it is. */
     public static String withoutImage(String key) {
-        return key.startsWith(PUSHED) ? key.substring(key.lastIndexOf(' ') + 1) : key;
+        return key.startsWith(PUSHED_PREFIX) ? key.substring(key.lastIndexOf(' ') + 1) : key;
     }
 
     public static String ofSegment(String whole, long offset, int bytes) {
@@ -42,17 +42,18 @@ public final class CacheKeys {
     }
 
     static String of(Representation.ByValidator identity, long length) {
-        return bounded(identity.address() + " " + length + " "
-                + identity.validator().text() + (identity.variant().isEmpty() ? "" : " variant " + identity.variant()));
+        return shortenIfTooLong(
+                identity.address() + " " + length + " " + identity.validator().toKeyText()
+                        + (identity.variant().isEmpty() ? "" : " variant " + identity.variant()));
     }
 
-    static String bounded(String key) {
+    static String shortenIfTooLong(String key) {
         return key.length() <= CHARS_MAX
                 ? key
                 : key.substring(0, CHARS_MAX) + " " + Sha256.hex(key.substring(CHARS_MAX));
     }
 
-    /** Whether {@link #bounded} may have shortened the key. */
+    /** Whether {@link #shortenIfTooLong} may have shortened the key. */
     static boolean isShortened(String key) {
         return key.length() > CHARS_MAX;
     }

@@ -49,13 +49,14 @@ public final class Credentials {
         Optional<Instant> v4 = find(V4_START, query, text -> V4_TIME.parse(text, Instant::from))
                 .flatMap(start -> find(V4_SECONDS, query, Long::valueOf).map(start::plusSeconds));
         Optional<Instant> jwt = find(JWT_CLAIMS, all, Base64.getUrlDecoder()::decode)
-                .flatMap(claims -> find(JWT_EXPIRY, new String(claims, StandardCharsets.UTF_8), Credentials::epoch));
-        return Stream.of(find(EPOCH_EXPIRY, query, Credentials::epoch), azure, v4, jwt)
+                .flatMap(claims ->
+                        find(JWT_EXPIRY, new String(claims, StandardCharsets.UTF_8), Credentials::parseEpochSeconds));
+        return Stream.of(find(EPOCH_EXPIRY, query, Credentials::parseEpochSeconds), azure, v4, jwt)
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }
 
-    private static Instant epoch(String seconds) {
+    private static Instant parseEpochSeconds(String seconds) {
         return Instant.ofEpochSecond(Long.parseLong(seconds));
     }
 

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 /** Recognizes the files of a Hugging Face Hub, whose responses name their content independently of the requested revision. */
 public final class HubFiles {
     private static final Pattern PATH = Pattern.compile("(/.+?/resolve/)(?!refs/|resolve/)([^/]+)(/.+)");
-    private static final Pattern GIT_NAME = Pattern.compile("[0-9a-f]{40}");
+    private static final Pattern GIT_OBJECT_ID = Pattern.compile("[0-9a-f]{40}");
     private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
 
     private HubFiles() {}
 
     /** Returns whether the URL has the path of a hub's file. */
-    public static boolean isAt(HttpUrl url) {
+    public static boolean isHubFileUrl(HttpUrl url) {
         return PATH.matcher(url.path()).matches();
     }
 
@@ -27,21 +27,21 @@ public final class HubFiles {
 
     public static Optional<String> commitOf(HttpUrl url) {
         Matcher path = PATH.matcher(url.path());
-        return path.matches() ? Optional.of(path.group(2)).filter(GIT_NAME.asMatchPredicate()) : Optional.empty();
+        return path.matches() ? Optional.of(path.group(2)).filter(GIT_OBJECT_ID.asMatchPredicate()) : Optional.empty();
     }
 
     /** Returns whether the requested server has responded as a hub, which authorizes HEAD like GET. */
-    public static boolean isDescribed(OriginRequest request, List<ResponseHead> responses) {
+    public static boolean isHubResponse(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream().anyMatch(response -> commit(request, response).isPresent());
     }
 
     /** Returns the same request for the resolved commit and with the digest, if the hub has redirected it to large file storage. */
-    public static Optional<OriginRequest> linked(OriginRequest request, List<ResponseHead> responses) {
+    public static Optional<OriginRequest> requestWithLinkedDigest(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream()
                 .flatMap(response -> commit(request, response)
-                        .flatMap(commit -> tag(response, "X-Linked-Etag", SHA_256)
+                        .flatMap(commit -> hexHeader(response, "X-Linked-Etag", SHA_256)
                                 .map(hex -> new OriginRequest(
-                                        at(request.url(), commit),
+                                        withRevision(request.url(), commit),
                                         request.headers(),
                                         Optional.of(Sha256.PREFIX + hex))))
                         .stream())
@@ -51,15 +51,15 @@ public final class HubFiles {
     }
 
     /** Returns the validator of a file that is stored in Git: the object ID of its blob, which holds for every revision. */
-    static Optional<Validator> blob(OriginRequest request, ResponseHead response) {
+    static Optional<Validator> gitBlobValidator(OriginRequest request, ResponseHead response) {
         return commit(request, response)
                 .filter(commit -> mayBeStored(response))
-                .flatMap(commit -> tag(response, "ETag", GIT_NAME))
+                .flatMap(commit -> hexHeader(response, "ETag", GIT_OBJECT_ID))
                 .map(hex -> new Validator(Optional.of('"' + hex + '"'), Optional.empty()));
     }
 
     /** Returns the URL of a file with another revision. */
-    static HttpUrl at(HttpUrl url, String revision) {
+    static HttpUrl withRevision(HttpUrl url, String revision) {
         String path = PATH.matcher(url.path()).replaceFirst("$1" + revision + "$3");
         return new HttpUrl(url.scheme(), url.userInfo(), url.host(), url.port(), path, url.query());
     }
@@ -67,15 +67,15 @@ public final class HubFiles {
     /** Whether the response may be cached. {@code Cache-Control: private} does not prevent it: all clients get the same bytes, and the hub authorizes each of them. */
     private static boolean mayBeStored(ResponseHead response) {
         return response.header("Location").isPresent()
-                || !response.elements("Cache-Control").contains("no-store");
+                || !response.headerElements("Cache-Control").contains("no-store");
     }
 
     private static Optional<String> commit(OriginRequest request, ResponseHead response) {
-        return tag(response, "X-Repo-Commit", GIT_NAME)
-                .filter(commit -> isAt(request.url()) && request.url().sharesCredentialsWith(response.url()));
+        return hexHeader(response, "X-Repo-Commit", GIT_OBJECT_ID)
+                .filter(commit -> isHubFileUrl(request.url()) && request.url().sharesCredentialsWith(response.url()));
     }
 
-    private static Optional<String> tag(ResponseHead response, String header, Pattern form) {
+    private static Optional<String> hexHeader(ResponseHead response, String header, Pattern form) {
         return response.header(header).map(tag -> tag.replaceAll("^W/|\"", "")).filter(form.asMatchPredicate());
     }
 }

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
  * @param digest the digest that the content must have: {@code sha256:} and 64 hexadecimal digits
  */
 public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<String> digest) {
-    private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\\\]");
+    private static final Pattern UNSAFE_NAME_CHARS = Pattern.compile("[\\p{Cc}\\\\]");
 
     private static final int NAME_CHARS_MAX = 80;
 
     public OriginRequest {
-        headers = ResponseHead.caseless(headers);
+        headers = ResponseHead.caseInsensitiveCopy(headers);
     }
 
     /** Whether the client set a range or a precondition, so that the response need not be the whole resource. */
@@ -35,7 +35,7 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
 
     /** A display name: the last segment of the path, or the host if that is no usable file name. */
     public String name() {
-        String last = UNSAFE.matcher(url.lastSegment()).replaceAll("_");
+        String last = UNSAFE_NAME_CHARS.matcher(url.lastSegment()).replaceAll("_");
         return last.isBlank() || last.equals(".") || last.equals("..") || last.length() > NAME_CHARS_MAX
                 ? url.host().substring(0, Math.min(url.host().length(), NAME_CHARS_MAX))
                 : last;

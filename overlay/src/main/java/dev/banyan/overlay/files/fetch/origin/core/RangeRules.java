@@ -23,7 +23,7 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;
 
     /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
-    public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
+    public boolean allowsParallelDownload(OriginRequest request, Representation content, long remainingBytes) {
         // Origins check credentials when a request starts. One long response survives a token's expiry, but later range
         // requests would fail.
         return remainingBytes >= thresholdBytes

@@ -36,7 +36,7 @@ public record Representation(
     }
 
     /** Returns the same content, whose length must be known, under another identity. The current key becomes the former key. */
-    public Representation renamed(Identity other) {
+    public Representation withIdentity(Identity other) {
         return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
     }
 
@@ -50,7 +50,7 @@ public record Representation(
     }
 
     /** A text that is equal only for equal bytes; empty if nothing identifies them. */
-    public Optional<String> version() {
+    public Optional<String> contentId() {
         return identity.map(known -> known instanceof ByValidator byValidator
                 ? CacheKeys.of(byValidator, length.orElse(-1))
                 : ((ByDigest) known).digest());
@@ -58,15 +58,15 @@ public record Representation(
 
     /** The name of the content in caches and between members; empty if it must not be shared. */
     public Optional<String> cacheKey() {
-        return restriction.isPresent() ? Optional.empty() : version();
+        return restriction.isPresent() ? Optional.empty() : contentId();
     }
 
     /** The cache key of content that lacks only a length, and can be shared once it is complete; otherwise empty. */
-    public Optional<String> unsizedKey() {
+    public Optional<String> unsizedCacheKey() {
         return restriction
                 .filter(UNKNOWN_LENGTH::equals)
-                .flatMap(reason -> version())
-                .map(CacheKeys.UNSIZED::concat);
+                .flatMap(reason -> contentId())
+                .map(CacheKeys.UNSIZED_PREFIX::concat);
     }
 
     /** Whether the other provably has the same bytes, so that their parts may be combined (RFC 9110, 15.3.7.3). */

@@ -43,31 +43,31 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static final Pattern ASCTIME_DATE = Pattern.compile("^\\w{3} (\\w{3}) +(\\d\\d?) (\\S+) (\\d{4})$");
 
     /** Two-digit years below this are in the 21st century. */
-    private static final int EPOCH_YEAR = 70;
+    private static final int TWO_DIGIT_YEAR_PIVOT = 70;
 
     public ResponseHead {
-        headers = caseless(headers);
-        sent = caseless(sent);
+        headers = caseInsensitiveCopy(headers);
+        sent = caseInsensitiveCopy(sent);
     }
 
-    static <T> Map<String, T> caseless(Map<String, T> values) {
+    static <T> Map<String, T> caseInsensitiveCopy(Map<String, T> values) {
         TreeMap<String, T> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         sorted.putAll(values);
         return Collections.unmodifiableMap(sorted);
     }
 
-    public List<String> lines(String name) {
+    public List<String> headerLines(String name) {
         return headers.getOrDefault(name, List.of());
     }
 
     /** The first line of a header, unless it is blank. */
     public Optional<String> header(String name) {
-        return lines(name).stream().findFirst().map(String::strip).filter(value -> !value.isEmpty());
+        return headerLines(name).stream().findFirst().map(String::strip).filter(value -> !value.isEmpty());
     }
 
     /** The elements of a comma-separated header over all its lines, in lower case. */
-    public List<String> elements(String name) {
-        return lines(name).stream()
+    public List<String> headerElements(String name) {
+        return headerLines(name).stream()
                 .flatMap(line -> Arrays.stream(line.split(",", -1)))
                 .map(element -> element.strip().toLowerCase(Locale.ROOT))
                 .filter(element -> !element.isEmpty())
@@ -96,7 +96,8 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static String inCurrentDateFormat(String text) {
         return RFC_850_DATE
                 .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
-                .replaceFirst(date -> Integer.parseInt(date.group(3)) < EPOCH_YEAR ? "$1 $2 20$3 " : "$1 $2 19$3 ");
+                .replaceFirst(
+                        date -> Integer.parseInt(date.group(3)) < TWO_DIGIT_YEAR_PIVOT ? "$1 $2 20$3 " : "$1 $2 19$3 ");
     }
 
     /** The target of the link to the next page in the lines of a {@code Link} header (RFC 8288). */
@@ -127,12 +128,12 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     }
 
     /** The offset of the body in the representation; empty for a partial response with a malformed range. */
-    public OptionalLong firstByte() {
+    public OptionalLong firstByteOffset() {
         return status == PARTIAL_CONTENT ? contentRange("first") : OptionalLong.of(0);
     }
 
     /** The offset of the last byte of a partial response; empty if its range is malformed. */
-    OptionalLong lastByte() {
+    OptionalLong lastByteOffset() {
         return contentRange("last");
     }
 
@@ -158,7 +159,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     }
 
     /** Interprets this as the response to a range request: a 200 with {@code Content-Range}, which some servers send, becomes a 206. */
-    public ResponseHead toRangeRequest() {
+    public ResponseHead asRangeResponse() {
         return isWhole() && header("Content-Range").isPresent() ? withStatus(PARTIAL_CONTENT) : this;
     }
 

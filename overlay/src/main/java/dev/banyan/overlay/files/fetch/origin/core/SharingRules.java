@@ -26,22 +26,23 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** Describes the content of a successful response (200 or 206). */
     public Representation describe(OriginRequest request, ResponseHead response) {
-        Representation found = describeAny(request, response);
-        return HubFiles.blob(request, response)
-                .filter(blob -> request.digest().isEmpty() && isPlain(request, response))
-                .map(blob -> new Representation.ByValidator(address(HubFiles.at(request.url(), "-")), blob, ""))
-                .map(found::renamed)
+        Representation found = describeByHttpRules(request, response);
+        return HubFiles.gitBlobValidator(request, response)
+                .filter(blob -> request.digest().isEmpty() && isSizedAndUnencoded(request, response))
+                .map(blob ->
+                        new Representation.ByValidator(address(HubFiles.withRevision(request.url(), "-")), blob, ""))
+                .map(found::withIdentity)
                 .orElse(found);
     }
 
     /** Whether the response describes the whole content with its length, and without an encoding. */
-    public static boolean isPlain(OriginRequest request, ResponseHead response) {
+    public static boolean isSizedAndUnencoded(OriginRequest request, ResponseHead response) {
         return !request.isConditional()
                 && response.totalLength().isPresent()
                 && encodings(response).isEmpty();
     }
 
-    private Representation describeAny(OriginRequest request, ResponseHead response) {
+    private Representation describeByHttpRules(OriginRequest request, ResponseHead response) {
         OptionalLong length = request.isConditional() ? response.contentLength() : response.totalLength();
         Optional<String> unknownLength =
                 length.isPresent() ? Optional.empty() : Optional.of(unknownLength(request, response));
@@ -57,7 +58,7 @@ public record SharingRules(SignatureParameters signatures) {
             return new Representation(
                     length, request.digest().map(Representation.ByDigest::new), encoded.or(() -> unknownLength));
         }
-        if (response.elements("Vary").contains("*")) {
+        if (response.headerElements("Vary").contains("*")) {
             return unidentified(length, "the origin marks it 'Vary: *'");
         }
         Optional<String> forbidden = forbiddingDirective(response);
@@ -69,7 +70,7 @@ public record SharingRules(SignatureParameters signatures) {
                             .or(() -> forbidden)
                             .orElse("the origin sends neither a strong ETag nor a reliable Last-Modified date"));
         }
-        TreeMap<String, String> selectors = selectors(request, response, validator.get(), forbidden.isPresent());
+        TreeMap<String, String> selectors = variantSelectors(request, response, validator.get(), forbidden.isPresent());
         // Members could guess a password from its hash in the key.
         boolean hasPassword = selectors.getOrDefault("authorization", "").regionMatches(true, 0, "Basic ", 0, 6)
                 || request.url()
@@ -79,7 +80,7 @@ public record SharingRules(SignatureParameters signatures) {
         return new Representation(
                 length,
                 Optional.of(new Representation.ByValidator(
-                        address(request.url()), validator.get(), hash(request, selectors))),
+                        address(request.url()), validator.get(), variantHash(request, selectors))),
                 forbidden
                         .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword))
                         .or(() -> unknownLength),
@@ -94,18 +95,18 @@ public record SharingRules(SignatureParameters signatures) {
         return validator.isContentHash() || former.equals(selectors)
                 ? Optional.empty()
                 : Optional.of(CacheKeys.of(
-                        new Representation.ByValidator(address(request.url()), validator, hash(request, former)),
+                        new Representation.ByValidator(address(request.url()), validator, variantHash(request, former)),
                         response.totalLength().orElse(-1)));
     }
 
     /** Returns the restriction for an unknown length. Only a digest can distinguish a body that ends with its connection from a truncated one. */
     private static String unknownLength(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
-                || response.elements("Transfer-Encoding").contains("chunked");
+                || response.headerElements("Transfer-Encoding").contains("chunked");
         return Representation.UNKNOWN_LENGTH + (hasEnd ? "" : " or mark its end");
     }
 
-    private static String hash(OriginRequest request, TreeMap<String, String> selectors) {
+    private static String variantHash(OriginRequest request, TreeMap<String, String> selectors) {
         StringJoiner lines = new StringJoiner("\n").add(request.url().toString());
         selectors.forEach((name, value) -> lines.add(name + ": " + value));
         return selectors.isEmpty() ? "" : Sha256.hex(lines.toString());
@@ -117,10 +118,10 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** Returns why {@code Cache-Control} forbids sharing (RFC 9111, 5.2.2.5 and 5.2.2.7). As in most caches, {@code private=FIELDS} forbids it too. */
     private static Optional<String> forbiddingDirective(ResponseHead response) {
-        if (isPrivateByDefault(response)) {
+        if (isGcsDefaultPrivate(response)) {
             return Optional.empty();
         }
-        return response.elements("Cache-Control").stream()
+        return response.headerElements("Cache-Control").stream()
                 .map(directive -> directive.split("=", 2)[0].strip())
                 .filter(name -> name.equals("private") || name.equals("no-store"))
                 .findFirst()
@@ -131,20 +132,20 @@ public record SharingRules(SignatureParameters signatures) {
      * Google Cloud Storage marks every object that is not public as {@code private, max-age=0}. All authorized clients get the same bytes, as from other object
      * stores, and each one is checked at the origin.
      */
-    private static boolean isPrivateByDefault(ResponseHead response) {
+    private static boolean isGcsDefaultPrivate(ResponseHead response) {
         return response.header("x-goog-generation").isPresent()
-                && response.elements("Cache-Control").equals(List.of("private", "max-age=0"))
+                && response.headerElements("Cache-Control").equals(List.of("private", "max-age=0"))
                 && Validator.of(response).filter(known -> !known.isDate()).isPresent();
     }
 
     private static List<String> encodings(ResponseHead response) {
-        return response.elements("Content-Encoding").stream()
+        return response.headerElements("Content-Encoding").stream()
                 .filter(encoding -> !encoding.equals("identity"))
                 .toList();
     }
 
     /** Returns everything besides URL and validator that determines which bytes are sent: the redirect target, encoding and request headers. */
-    private TreeMap<String, String> selectors(
+    private TreeMap<String, String> variantSelectors(
             OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
         TreeMap<String, String> selectors = new TreeMap<>();
         // A validator holds for one resource only, and a redirect leads to another.
@@ -163,7 +164,7 @@ public record SharingRules(SignatureParameters signatures) {
         if (allHeadersSelect && isSigned(request.url())) {
             selectors.put(":query", request.url().query().orElseThrow());
         }
-        List<String> varies = response.elements("Vary");
+        List<String> varies = response.headerElements("Vary");
         response.sent().forEach((name, value) -> {
             String field = name.toLowerCase(Locale.ROOT);
             if (allHeadersSelect || varies.contains(field)) {
@@ -194,7 +195,7 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */
     public String address(HttpUrl url) {
-        String query = url.query().map(signatures::strip).orElse("");
+        String query = url.query().map(signatures::removeFrom).orElse("");
         return url
                 + (query.isEmpty()
                         ? ""
@@ -204,7 +205,7 @@ public record SharingRules(SignatureParameters signatures) {
     /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */
     public boolean isSigned(HttpUrl url) {
         return url.query()
-                .filter(query -> !signatures.strip(query).equals(query))
+                .filter(query -> !signatures.removeFrom(query).equals(query))
                 .isPresent();
     }
 
@@ -216,15 +217,15 @@ public record SharingRules(SignatureParameters signatures) {
         }
         try {
             return CacheKeys.isShortened(key)
-                    ? obscured(key)
-                    : CacheKeys.bounded(address(HttpUrl.parse(parts[0])) + " " + parts[1]);
+                    ? withQueryHidden(key)
+                    : CacheKeys.shortenIfTooLong(address(HttpUrl.parse(parts[0])) + " " + parts[1]);
         } catch (IllegalArgumentException e) {
-            return obscured(key);
+            return withQueryHidden(key);
         }
     }
 
     /** For a key that cannot be translated: no request will match the result, but it shows no query. */
-    private static String obscured(String key) {
+    private static String withQueryHidden(String key) {
         int query = key.indexOf('?');
         return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + Sha256.hex(key);
     }
@@ -240,13 +241,13 @@ public record SharingRules(SignatureParameters signatures) {
         headers.put("Range", "bytes=0-0");
         // An origin that ignores ranges would otherwise start to send everything.
         head.flatMap(Validator::of)
-                .map(Validator::ifUnchanged)
+                .map(Validator::revalidationHeader)
                 .ifPresent(condition -> headers.put(condition.getKey(), condition.getValue()));
         return headers;
     }
 
     /** Returns the representation from HEAD, if a 304 to the probe confirms its resource and validator. */
-    public Optional<Representation> confirm(OriginRequest request, ResponseHead head, ResponseHead notModified) {
+    public Optional<Representation> confirmHead(OriginRequest request, ResponseHead head, ResponseHead notModified) {
         ResponseHead confirmed = head.updatedBy(notModified);
         boolean isSameResource = address(head.url()).equals(address(notModified.url()));
         boolean isSameVersion = Validator.of(confirmed).equals(Validator.of(head));

@@ -25,7 +25,7 @@ public record SignatureParameters(List<List<String>> schemes) {
                 .toList());
     }
 
-    String strip(String query) {
+    String removeFrom(String query) {
         List<String> parameters = Arrays.asList(query.split("&", -1));
         List<String> signing = schemes.stream()
                 .filter(scheme -> parameters.stream().anyMatch(parameter -> matches(scheme.get(0), parameter)))

@@ -16,7 +16,7 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
     /** Reproducible builds stamp every version with one date: 1970 (Nix), 1980 (ZIP), 1985 (npm), or one of Bazel's two. */
     private static final Instant FIRST_REAL_DATE = Instant.parse("1991-01-01T00:00:00Z");
 
-    private static final List<Instant> FIXED_DATES =
+    private static final List<Instant> BAZEL_DATES =
             List.of(Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("2010-01-01T00:00:00Z"));
 
     /** At least 128 bits in hexadecimal, as object stores derive from the content; S3 appends the number of parts. */
@@ -37,7 +37,7 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
     static boolean hasStrongDate(ResponseHead response) {
         Optional<Instant> now = response.date("Date");
         return response.date("Last-Modified")
-                .filter(date -> !date.isBefore(FIRST_REAL_DATE) && !FIXED_DATES.contains(date))
+                .filter(date -> !date.isBefore(FIRST_REAL_DATE) && !BAZEL_DATES.contains(date))
                 .filter(date -> now.isPresent() && now.get().isAfter(date))
                 .isPresent();
     }
@@ -61,13 +61,13 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
     }
 
     /** The header that makes the origin answer 304 if the content is unchanged. */
-    Map.Entry<String, String> ifUnchanged() {
+    Map.Entry<String, String> revalidationHeader() {
         return entityTag
                 .map(tag -> Map.entry("If-None-Match", tag))
                 .orElseGet(() -> Map.entry("If-Modified-Since", modified.orElseThrow()));
     }
 
-    String text() {
+    String toKeyText() {
         Optional<String> tag = entityTag.map(value -> "etag " + value);
         return modified.map(
                         date -> "modified " + date + tag.map(weak -> " " + weak).orElse(""))

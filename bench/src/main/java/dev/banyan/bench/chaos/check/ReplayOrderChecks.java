@@ -1,0 +1,150 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.check.Subscriber.Message;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation.Delivered;
+import dev.banyan.bench.chaos.history.Observation.Start;
+import dev.banyan.bench.chaos.history.Operation.Ack;
+import dev.banyan.bench.chaos.history.Operation.Published;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a replay of a durable topic delivers each message before those published after its acknowledgement ({@link Promise#T6}).
+ * Each pair of messages that no fault excuses counts as one check.
+ */
+final class ReplayOrderChecks {
+    /** A publisher stops waiting for a store that is silent for this long. On a busy machine, that happens without a fault. */
+    private static final long STORE_TIMEOUT_MILLIS = 1_000;
+
+    /** The longest time for which a store can stay skipped by a publisher, or lack a message that other stores have acknowledged. */
+    private static final long LAG_MILLIS = 3_000;
+
+    /**
+     * A summary of all messages that had been acknowledged at a given time.
+     *
+     * @param position the highest of their positions in the replay; {@link Integer#MAX_VALUE} if one is missing
+     * @param batch the batch of the message at that position
+     */
+    private record AckedMessages(long count, int position, Event<Published> batch) {}
+
+    private final History history;
+    private final Findings findings;
+    private final Outages outages;
+
+    private final List<Event<Published>> slowBatches;
+    private final long skewedAt;
+    private final Map<Long, Event<Published>> checkedBatches = new HashMap<>();
+
+    ReplayOrderChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        outages = new Outages(history);
+        slowBatches = history.all(
+                Published.class,
+                batch -> Published.LEDGER_TOPICS.contains(batch.fact().topic())
+                        && batch.end() - batch.start() >= STORE_TIMEOUT_MILLIS);
+        skewedAt = Stream.concat(
+                        history.all(Incident.Skewed.class).stream(), history.faults(FaultKind.CLOCK_JUMP).stream())
+                .mapToLong(Event::start)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    void run() {
+        history.all(Published.class, batch -> batch.fact().ack() == Ack.STORED).stream()
+                .filter(batch -> !dependsOnClocks(batch))
+                .forEach(batch -> checkedBatches.put(batch.fact().batch(), batch));
+        Subscriber.allIn(history).stream()
+                .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
+                .forEach(this::check);
+    }
+
+    /** Whether the batch's order is undefined: it may have missed a store after the clocks first differed. Clock skew can be permanent. */
+    private boolean dependsOnClocks(Event<Published> batch) {
+        long until = batch.end() + LAG_MILLIS;
+        return skewedAt <= until
+                && (mayMissAStore(batch.node(), batch.start(), until)
+                        || slowBatches.stream()
+                                .anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
+    }
+
+    /** Considers outages towards every node, because any node can be a store or a relay on the path to a store. */
+    private boolean mayMissAStore(String node, long from, long to) {
+        return history.nodes().stream().anyMatch(other -> outages.mayBeDelayed(node, other, from, to));
+    }
+
+    private void check(Subscriber subscriber) {
+        NavigableMap<Long, AckedMessages> byTime = acknowledgedBefore(subscriber);
+        List<Event<Delivered>> deliveries = subscriber.deliveries();
+        for (int position = 0; position < deliveries.size(); position++) {
+            Event<Delivered> delivery = deliveries.get(position);
+            if (mayMissAStore(subscriber.node(), subscriber.opened().start(), delivery.end())) {
+                return;
+            }
+            Event<Published> later = checkedBatches.get(delivery.fact().batch());
+            Map.Entry<Long, AckedMessages> before = later == null ? null : byTime.lowerEntry(later.start());
+            if (later != null && before != null) {
+                AckedMessages earlier = before.getValue();
+                findings.countChecks(Promise.T6, earlier.count() - 1);
+                findings.always(
+                        Promise.T6,
+                        earlier.position() < position,
+                        () -> "a replay on " + subscriber.node() + " delivered batch "
+                                + later.fact().batch() + " before batch "
+                                + earlier.batch().fact().batch() + ", which was stored before it was published",
+                        earlier.batch(),
+                        later,
+                        subscriber.opened(),
+                        delivery);
+            }
+        }
+    }
+
+    /** Summarizes the messages that were stored before a subscription, by the time of their acknowledgement. */
+    private NavigableMap<Long, AckedMessages> acknowledgedBefore(Subscriber subscriber) {
+        Map<Message, Integer> positions = new HashMap<>();
+        List<Event<Delivered>> deliveries = subscriber.deliveries();
+        for (int position = 0; position < deliveries.size(); position++) {
+            Delivered message = deliveries.get(position).fact();
+            positions.putIfAbsent(new Message(message.batch(), message.index()), position);
+        }
+        List<Event<Published>> batches = checkedBatches.values().stream()
+                .filter(batch -> subscriber.covers(batch.fact().topic())
+                        && batch.end() < subscriber.opened().start())
+                .sorted(Comparator.comparingLong(Event::end))
+                .toList();
+        NavigableMap<Long, AckedMessages> byTime = new TreeMap<>();
+        AckedMessages all = null;
+        for (Event<Published> batch : batches) {
+            for (int index = 0; index < batch.fact().acknowledged(); index++) {
+                Integer position = positions.get(new Message(batch.fact().batch(), index));
+                // A message that has become a gap is checked by T4 instead.
+                if (position == null && isGap(subscriber, batch, index)) {
+                    continue;
+                }
+                AckedMessages own = new AckedMessages(1, position == null ? Integer.MAX_VALUE : position, batch);
+                AckedMessages last = all == null || own.position() > all.position() ? own : all;
+                all = new AckedMessages(all == null ? 1 : all.count() + 1, last.position(), last.batch());
+                byTime.put(batch.end(), all);
+            }
+        }
+        return byTime;
+    }
+
+    private static boolean isGap(Subscriber subscriber, Event<Published> batch, int index) {
+        return subscriber
+                .findGap(
+                        publisher -> publisher.startsWith(batch.node() + "#"),
+                        batch.fact().firstNumber() + index)
+                .isPresent();
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Operation.Published;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The workload that exercises the order of a replay across publishers and topics. It publishes one message at a time, from
+ * random nodes to the durable topics of {@link Published#LEDGER_TOPICS}, and replays all messages with a slow consumer.
+ */
+final class ReplayOrderClient extends Workload {
+    /** The difference between the clocks of two consecutive nodes. */
+    private static final Duration SKEW = Duration.ofSeconds(10);
+
+    private static final int SKEW_STEPS = 4;
+    private static final int SKEW_ROUNDS = 2;
+    private static final int MESSAGES_PER_ROUND = 24;
+
+    /** The pause between messages. A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
+    private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
+
+    /** A node's first acknowledgements are slow, and the checker tolerates reordering for a while after a slow one. */
+    private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
+
+    private static final Duration CLOCK_RESET_DELAY = Duration.ofMillis(1100);
+    private static final Duration CONSUMER_PAUSE = Duration.ofMillis(40);
+    private static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(30);
+
+    private final Subscriptions subscriptions;
+    private final List<Publisher> publishers;
+    private CompletableFuture<Void> replay = CompletableFuture.allOf();
+
+    /** @param publishers one for each topic of {@link Published#LEDGER_TOPICS} */
+    ReplayOrderClient(WorkloadContext clients, Subscriptions subscriptions, List<Publisher> publishers) {
+        super(clients, Duration.ofMillis(500), Feature.DURABLE_TOPIC);
+        this.subscriptions = subscriptions;
+        this.publishers = publishers;
+    }
+
+    /** Publishes and replays with skewed clocks. Call it before the faults, during which the checker tolerates most reordering. */
+    void runWithSkewedClocks() throws IOException {
+        List<Node> nodes = clients.nodes();
+        Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
+        Pause.of(WARM_UP_PAUSE);
+        long start = clients.now();
+        for (int round = 0; round < SKEW_ROUNDS; round++) {
+            for (int i = 0; i < nodes.size(); i++) {
+                nodes.get(i).setClockOffset(SKEW.multipliedBy((i + round) % SKEW_STEPS + round));
+            }
+            for (int i = 0; i < MESSAGES_PER_ROUND; i++) {
+                Pause.of(SKEWED_PAUSE);
+                clients.oneOf(publishers).post(nodes.get(i % nodes.size()));
+            }
+        }
+        Pause.of(SKEWED_PAUSE);
+        // A replay that hangs must not hang the run; only the final replay, after the faults, is required to end.
+        Parallel.start("ledger", () -> Parallel.forEach(nodes, this::replaySlowly))
+                .completeOnTimeout(null, REPLAY_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (clients.cluster().hasOwnClocks()) {
+            for (Node node : nodes) {
+                node.setClockOffset(Duration.ZERO);
+            }
+            Pause.of(CLOCK_RESET_DELAY);
+            clients.recorder().add(start, "", new Incident.Skewed());
+        }
+    }
+
+    /** Replays all messages on a node, unless the faults have ended. Thread-safe. */
+    void replaySlowly(Node node) {
+        if (!clients.faults().ended()) {
+            subscriptions.replay(
+                    node, Published.LEDGER_PATTERN, () -> clients.faults().sleepUnlessEnded(CONSUMER_PAUSE));
+        }
+    }
+
+    @Override
+    void step() {
+        clients.anyServing(clients.nodes()).ifPresent(clients.oneOf(publishers)::post);
+    }
+
+    @Override
+    void observe() {
+        if (replay.isDone()) {
+            Parallel.join(List.of(replay));
+            Node reader = clients.oneOf(clients.nodes());
+            replay = Parallel.start("ledger", () -> subscriptions.replay(reader, Published.LEDGER_PATTERN, () -> {}));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Period;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Fact;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * The context of one workload, with helpers for running commands, recording events and making random choices.
+ *
+ * @param faults the phase in which faults are injected
+ * @param random belongs to this workload alone
+ */
+record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faults, Random random) {
+    /** An operator gives up on a command after this time. */
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
+
+    /** The timeout after the faults. It is long, because a command must then succeed even on a busy machine. */
+    private static final Duration HEALED_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+
+    List<Node> nodes() {
+        return cluster.nodes();
+    }
+
+    List<Node> writers() {
+        return cluster.writers();
+    }
+
+    long now() {
+        return recorder.now();
+    }
+
+    /** Records a fact about a node that began at {@code start} and ends now. */
+    void record(long start, Node node, Fact fact) {
+        recorder.add(start, node.name(), fact);
+    }
+
+    Reply command(Node node, String... arguments) {
+        return node.command(faults.ended() ? HEALED_COMMAND_TIMEOUT : COMMAND_TIMEOUT, arguments);
+    }
+
+    /** Returns a random running node. The node may be paused or cut off, which a client cannot know. */
+    Optional<Node> anyServing(List<Node> nodes) {
+        List<Node> serving = nodes.stream().filter(Node::serving).toList();
+        return serving.isEmpty() ? Optional.empty() : Optional.of(oneOf(serving));
+    }
+
+    <T> T oneOf(List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    static Stream<JsonNode> elements(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false);
+    }
+
+    static Stream<JsonNode> membersInState(Reply report, String state) {
+        return elements(report.json().path("members"))
+                .filter(member -> member.path("state").asText().equals(state));
+    }
+}

@@ -1,0 +1,79 @@
+package dev.banyan.bench.demo;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Verifies the copies on disk by their SHA-256, independently of the results that the nodes report. */
+final class CopyVerifier {
+    private static final int HASH_THREADS = 2;
+    private static final int READ_BYTES = 256 * 1024;
+
+    private CopyVerifier() {}
+
+    /** The SHA-256 of a file, in hex. */
+    static String sha256(Path file) throws IOException {
+        MessageDigest digest = Sha256.create();
+        byte[] buffer = new byte[READ_BYTES];
+        try (InputStream in = Files.newInputStream(file)) {
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                digest.update(buffer, 0, read);
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /**
+     * Hashes the copies in parallel.
+     *
+     * @param copies the expected path of each copy, by node name
+     * @return a description of each missing or corrupt copy, by node name
+     * @throws DemoException if the thread is interrupted
+     */
+    static Map<String, String> findDefects(Map<String, Path> copies, String sha256) {
+        ExecutorService hashers =
+                Executors.newFixedThreadPool(HASH_THREADS, new DefaultThreadFactory("demo-hash", true));
+        try {
+            Map<String, CompletableFuture<String>> checks = new LinkedHashMap<>();
+            copies.forEach((node, copy) ->
+                    checks.put(node, CompletableFuture.supplyAsync(() -> defectOf(copy, sha256), hashers)));
+            Map<String, String> faults = new TreeMap<>();
+            checks.forEach((node, check) -> {
+                String fault = check.join();
+                if (!fault.isEmpty()) {
+                    faults.put(node, fault);
+                }
+            });
+            if (Thread.currentThread().isInterrupted()) {
+                // An interrupted demo deletes its copies, so a missing copy is no fault of its node.
+                throw new DemoException("the demo was interrupted");
+            }
+            return faults;
+        } finally {
+            hashers.shutdownNow();
+        }
+    }
+
+    private static String defectOf(Path copy, String expected) {
+        try {
+            String actual = sha256(copy);
+            return actual.equals(expected) ? "" : "has a corrupt copy: SHA-256 " + actual + " instead of " + expected;
+        } catch (NoSuchFileException e) {
+            return "did not receive the file";
+        } catch (IOException e) {
+            return "has an unreadable copy (" + e + ")";
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.ReleasesReport.Version;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan release list}: lists the members' versions of received directories. */
+@Command(
+        name = "list",
+        description = {
+            "List the versions of received directories.",
+            "For each version, shows on how many members it is current and how many retain it as a"
+                    + " previous version. Members whose current version differs from the majority, or that have"
+                    + " none, are listed on stderr."
+        },
+        footer = {"banyan release list", "banyan release list app --json"})
+public final class ReleaseListCommand implements Runnable {
+
+    private final Console console;
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "List only the versions of this directory.")
+    private @Nullable String name;
+
+    @Option(names = "--json", description = "Print every member's versions as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    ReleaseListCommand(Console console) {
+        this.console = console;
+    }
+
+    /** One version, with an entry for each member that has it. */
+    private static final class Row {
+        private final List<Version> copies = new ArrayList<>();
+
+        long currentCount() {
+            return copies.stream().filter(Version::present).count();
+        }
+
+        String latestSince() {
+            return copies.stream()
+                    .map(Version::since)
+                    .max(Comparator.naturalOrder())
+                    .orElse("");
+        }
+    }
+
+    @Override
+    public void run() {
+        ReleasesReport report = node.localOrRemoteClient(console).transfers().releases(Optional.ofNullable(name));
+        if (json) {
+            console.printJson(report);
+            return;
+        }
+        Map<String, Row> rows = new LinkedHashMap<>();
+        report.versions().stream()
+                .sorted(Comparator.comparing(Version::name))
+                .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), key -> new Row())
+                        .copies
+                        .add(version));
+        Table table = new Table()
+                .name("directory")
+                .text("version", 0)
+                .figure("current on", 0)
+                .figure("previous on", 0)
+                .figure("size", 1)
+                .figure("entries", 2)
+                .name("source");
+        rows.values().stream()
+                .sorted(Comparator.comparing((Row row) -> row.copies.get(0).name())
+                        .thenComparing(Row::currentCount, Comparator.reverseOrder())
+                        .thenComparing(Row::latestSince, Comparator.reverseOrder()))
+                .forEach(row -> {
+                    Version version = row.copies.get(0);
+                    table.row(List.of(
+                            version.name(),
+                            VersionId.abbreviate(version.version()),
+                            String.valueOf(row.currentCount()),
+                            String.valueOf(row.copies.size() - row.currentCount()),
+                            Format.bytes(version.bytes()),
+                            String.valueOf(version.names()),
+                            version.source()));
+                });
+        if (rows.isEmpty()) {
+            console.note(
+                    "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
+        } else {
+            console.print(table);
+        }
+        report.versions().stream()
+                .map(Version::name)
+                .distinct()
+                .sorted()
+                .forEach(directory -> noteDifferences(directory, report));
+        if (!report.silent().isEmpty()) {
+            console.note("banyan: no response from " + formatNames(report.silent()));
+        }
+    }
+
+    /** Prints the members whose current version is not the most common one, and those that lack the directory, other than its senders. */
+    private void noteDifferences(String directory, ReleasesReport report) {
+        Map<String, List<String>> running = new TreeMap<>();
+        Set<String> lacking = new TreeSet<>(report.members());
+        for (Version version : report.versions()) {
+            if (version.name().equals(directory)) {
+                lacking.remove(version.source());
+                if (version.present()) {
+                    lacking.remove(version.member());
+                    running.computeIfAbsent(version.version(), id -> new ArrayList<>())
+                            .add(version.member());
+                }
+            }
+        }
+        int most = running.values().stream().mapToInt(List::size).max().orElse(0);
+        boolean isTie = running.values().stream()
+                        .filter(members -> members.size() == most)
+                        .count()
+                > 1;
+        running.forEach((id, members) -> {
+            if (isTie || members.size() < most) {
+                console.note("banyan: " + directory + " is at version " + VersionId.abbreviate(id) + " on "
+                        + formatNames(members));
+            }
+        });
+        if (!lacking.isEmpty()) {
+            console.note("banyan: " + directory + " is not on " + formatNames(List.copyOf(lacking)));
+        }
+    }
+
+    private static String formatNames(List<String> members) {
+        return Format.names(members) + (members.size() > Format.NAMES_MAX ? " (see --json)" : "");
+    }
+}

@@ -1,0 +1,188 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the file into which this node receives a transfer (the copy), and fills it from local data, so that peers need to send only
+ * the remaining chunks. The {@link ChunkSource}s supply that data. Used on the transfer's event loop only.
+ */
+final class LocalRecovery {
+    private final TransferParts parts;
+    private final IntPredicate coreLacks;
+    private final PartialCopySource partialCopy;
+    /** The sources, in the order in which they are tried. */
+    private final List<ChunkSource> sources;
+
+    private TransferHeader header;
+    private @Nullable IncomingFile copy;
+    private int nextSourceIndex;
+    private long foundBytes;
+    private boolean cancelled;
+
+    LocalRecovery(TransferParts parts, IntPredicate coreLacks) {
+        this.parts = parts;
+        this.coreLacks = coreLacks;
+        this.header = parts.driver().header();
+        this.partialCopy = new PartialCopySource(parts, this);
+        this.sources = List.of(
+                partialCopy,
+                new ExistingFileSource(parts, this),
+                new AdoptedFilesSource(parts, this),
+                new SameFileSource(parts, this),
+                new PatchSource(parts, this),
+                new DeltaSource(parts, this));
+    }
+
+    /**
+     * Opens the copy. Unless cancelled, this eventually calls {@link TransferCore#recovered} or {@link
+     * TransferCore#storeFailed}.
+     */
+    void begin() {
+        parts.disk().run(parts.file()::open, this::opened, this::reportStoreFailure);
+    }
+
+    /** Called instead of {@link #begin} for a small file whose content came with its announcement. Tries no source. */
+    void storeInlineContent(InlineContent content) {
+        parts.disk()
+                .run(
+                        () -> parts.file().storeInlineContent(content.bytes(), parts.pages()),
+                        this::onInlineContentStored,
+                        this::reportStoreFailure);
+    }
+
+    private void onInlineContentStored(byte[] page) {
+        parts.pages().hold(0, page);
+        parts.meter().addVerified(header.fileBytes(), header.chunkCount());
+        callCore((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+    }
+
+    private void opened(IncomingFile opened) {
+        copy = opened;
+        partialCopy.resume(opened, () -> {
+            // The order matters: reportResumed makes the core permit peers to send, so the first source must have
+            // called holdBack by then.
+            tryNextSource();
+            partialCopy.reportResumed();
+        });
+    }
+
+    /** Notifies the sources that piped input has ended, with the length in {@code finalHeader}. */
+    void pipedInputEnded(TransferHeader finalHeader) {
+        header = finalHeader;
+        sources.forEach(ChunkSource::pipedInputEnded);
+    }
+
+    void pageArrived(int page) {
+        // Piped input and downloads call this method for every chunk, so avoid allocating an iterator.
+        for (int i = 0; i < sources.size(); i++) {
+            sources.get(i).pageArrived(page);
+        }
+    }
+
+    /** Stops the sources, and runs the action once they have written every chunk that they found to the copy. */
+    void finishSources(Runnable action) {
+        finishFrom(sources.size() - 1, action);
+    }
+
+    /**
+     * Finishes the sources from the last to the first, so that a source later in the list cannot start work while an
+     * earlier one completes its writes.
+     */
+    private void finishFrom(int index, Runnable action) {
+        sources.get(index).finish(index == 0 ? action : () -> finishFrom(index - 1, action));
+    }
+
+    /** Stops the sources, and passes nothing more to the core. Idempotent. */
+    void cancel() {
+        cancelled = true;
+        sources.forEach(ChunkSource::cancel);
+    }
+
+    // ---- Methods for the sources
+
+    /** Starts the next source that has something to supply. If none is left, peers may send every missing chunk. */
+    void tryNextSource() {
+        while (!cancelled && nextSourceIndex < sources.size()) {
+            if (sources.get(nextSourceIndex++).begin(Objects.requireNonNull(copy))) {
+                return;
+            }
+        }
+        holdBack(new BitSet());
+    }
+
+    TransferHeader header() {
+        return header;
+    }
+
+    /** Whether the chunk has been neither received from a peer nor supplied by a source. */
+    boolean lacks(int index) {
+        return coreLacks.test(index) && !partialCopy.hasResumed(index);
+    }
+
+    /** The missing chunks from {@code from}, inclusive, to {@code to}, exclusive. */
+    BitSet missingChunks(int from, int to) {
+        BitSet lacking = new BitSet();
+        IntStream.range(from, to).filter(this::lacks).forEach(lacking::set);
+        return lacking;
+    }
+
+    /**
+     * Keeps peers from sending these chunks, and lifts the previous call's restriction. The new restriction expires if
+     * no progress is made for the time set by {@code compare-patience}. Another call, or the arrival of a digest page
+     * or a chunk, counts as progress.
+     */
+    void holdBack(BitSet chunks) {
+        Bitmap held = Bitmap.of(header.chunkCount(), chunks);
+        callCore((core, now) -> core.holdBackChunks(now, held));
+    }
+
+    /** Reports verified chunks that can now be read from the copy, except those that a peer has delivered meanwhile. */
+    void found(BitSet found) {
+        BitSet lacking = new BitSet();
+        found.stream().filter(coreLacks).forEach(lacking::set);
+        if (!lacking.isEmpty() && !cancelled) {
+            long bytes = bytesOf(lacking);
+            foundBytes += bytes;
+            parts.meter().countRecovered(bytes, lacking.cardinality());
+            Bitmap chunks = Bitmap.of(header.chunkCount(), lacking);
+            callCore((core, now) -> core.chunksFound(now, chunks));
+        }
+    }
+
+    /** The total size of the chunks that {@link #found} has accepted. */
+    long foundBytes() {
+        return foundBytes;
+    }
+
+    /** Whether any source has supplied a chunk, including chunks of a partial copy from before a restart. */
+    boolean hasFoundAny() {
+        return foundBytes > 0 || partialCopy.hasResumedAny();
+    }
+
+    long bytesOf(BitSet chunks) {
+        return chunks.stream().mapToLong(header::chunkLength).sum();
+    }
+
+    /** Reports that the copy is unusable, so that this node only relays chunks from memory. */
+    void reportStoreFailure(StoreException failure) {
+        callCore((core, now) -> core.storeFailed(now, String.valueOf(failure.getMessage())));
+    }
+
+    /** Makes the given call on the core, unless {@link #cancel} has been called. */
+    void callCore(TransferCore.Call call) {
+        if (!cancelled) {
+            parts.driver().handleInput(call);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import java.util.ArrayDeque;
+
+/**
+ * Estimates this node's download and upload rates from recent <em>windows</em>, the short intervals over which its
+ * traffic is measured. It uses the highest rates, because other load can only lower a measurement.
+ *
+ * <p>Measurements expire after ten minutes. Without the expiry, a node that once measured a low upload rate would be
+ * given no data to relay, and so would never measure its upload again. After the expiry, the node can be chosen as a
+ * relay once more.
+ */
+final class AccessRateEstimator {
+    private static final int WINDOWS_MAX = 8;
+    private static final long EXPIRY_NANOS = 600_000_000_000L;
+    /**
+     * The highest measured upload rate is reported as the uplink's capacity if a window with a saturated uplink
+     * exceeded this fraction of that rate. The fraction is below 1 because the highest measurement may be too high:
+     * bytes count as sent while they only fill the send buffers.
+     */
+    private static final double SATURATED_RATE_SHARE = 0.75;
+
+    private record Window(AccessRate rate, long nanos) {}
+
+    private final ArrayDeque<Window> windows = new ArrayDeque<>();
+    private long down;
+    private long downMeasuredNanos;
+    private long upLimit;
+
+    void setUpLimit(long newUpLimit) {
+        upLimit = newUpLimit;
+    }
+
+    /** Adds the rates of a finished measurement window, summed over all transfers. */
+    void add(AccessRate window, long nowNanos) {
+        AccessRate best = best(nowNanos);
+        if (window.down() >= best.down()) {
+            down = window.down();
+            downMeasuredNanos = nowNanos;
+        }
+        if (upLimit == 0 && (window.upFull() || window.up() > best.up())) {
+            windows.add(new Window(window, nowNanos));
+            if (windows.size() > WINDOWS_MAX) {
+                windows.remove();
+            }
+        }
+    }
+
+    AccessRate best(long nowNanos) {
+        if (nowNanos - downMeasuredNanos >= EXPIRY_NANOS) {
+            down = 0;
+        }
+        windows.removeIf(window -> nowNanos - window.nanos() >= EXPIRY_NANOS);
+        long up = 0;
+        AccessRate saturated = AccessRate.UNKNOWN;
+        for (Window window : windows) {
+            AccessRate rate = window.rate();
+            up = Math.max(up, rate.up());
+            saturated = rate.upFull() && rate.up() >= saturated.up() ? rate : saturated;
+        }
+        if (upLimit > 0) {
+            return new AccessRate(down, upLimit, true);
+        }
+        return saturated.up() > SATURATED_RATE_SHARE * up
+                ? new AccessRate(down, up, true, saturated.onlyTo())
+                : new AccessRate(down, up, false);
+    }
+}

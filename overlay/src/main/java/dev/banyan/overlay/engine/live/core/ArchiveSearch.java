@@ -1,0 +1,26 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a search for the missing messages of one ended stream; see {@link ArchiveFetches}. */
+final class ArchiveSearch {
+    /** The local subscriptions that start reading when the search ends. */
+    final LinkedHashSet<SubscriptionState> subscriptions = new LinkedHashSet<>();
+
+    /** The neighbours that await this node's answer, each with the number of the first message that it wants. */
+    final LinkedHashMap<PeerLink, Long> requests = new LinkedHashMap<>();
+
+    final LinkedHashSet<PeerLink> tried = new LinkedHashSet<>();
+
+    /** The neighbour whose answer or data is awaited. */
+    @Nullable
+    PeerLink asked;
+
+    /** The number of the first message that this node is searching for. */
+    long fromNumber = Long.MAX_VALUE;
+
+    /** The time until which this node waits for memory for the messages that a neighbour is ready to send. */
+    long memoryDeadlineNanos;
+}

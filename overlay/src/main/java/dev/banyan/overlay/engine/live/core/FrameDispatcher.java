@@ -1,0 +1,423 @@
+package dev.banyan.overlay.engine.live.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the control frames and stream data from neighbours, and dispatches them to the parts of {@link LiveCore}.
+ */
+final class FrameDispatcher {
+    record Components(
+            Neighbours neighbours,
+            Interests interests,
+            LiveReports reports,
+            RootTasks rootDuty,
+            Receipts receipts,
+            StreamEndings endings,
+            Announcer announcer,
+            Upstreams upstreams,
+            ArchiveFetches fetches,
+            Absences absences) {}
+
+    private final LiveState state;
+    private final Components components;
+
+    FrameDispatcher(LiveState state, Components components) {
+        this.state = state;
+        this.components = components;
+    }
+
+    void received(PeerLink link, LiveFrame frame) {
+        link.lastFrameNanos = state.elapsedNanos();
+        frame.accept(new FrameHandler(link));
+    }
+
+    void dataReceived(int linkNumber, int alias, long offset, int bytes, long handle) {
+        PeerLink link = state.links.get(linkNumber);
+        if (link == null) {
+            drop(handle, bytes, DropReason.LINK_CLOSED);
+            return;
+        }
+        Channel channel = link.byPeerAlias(alias);
+        long end = offset + bytes;
+        if (channel == null && link.wasAssignedByPeer(alias)) {
+            drop(handle, bytes, DropReason.NOT_WANTED);
+        } else if (channel == null) {
+            drop(handle, bytes, DropReason.PROTOCOL_ERROR);
+            components.neighbours().fail(link, "data for stream " + alias + ", which was not announced");
+        } else if (offset < 0 || bytes <= 0 || end > channel.grantedUntil) {
+            drop(handle, bytes, DropReason.PROTOCOL_ERROR);
+            components
+                    .neighbours()
+                    .fail(
+                            link,
+                            "data for " + channel.stream.id + " from " + offset + " to " + end
+                                    + " exceeds the credit, which ends at " + channel.grantedUntil);
+        } else {
+            append(channel, offset, bytes, handle);
+        }
+    }
+
+    private void append(Channel channel, long offset, int bytes, long handle) {
+        long end = offset + bytes;
+        StreamState stream = channel.stream;
+        channel.peerLogEnd = Math.max(channel.peerLogEnd, end);
+        if (!stream.hasLog || offset > stream.logEnd || end > stream.creditEnd) {
+            drop(handle, bytes, DropReason.NOT_WANTED);
+            return;
+        }
+        if (channel == stream.upstream) {
+            channel.upstreamActiveNanos = state.nowNanos;
+        }
+        if (end <= stream.logEnd) {
+            drop(handle, bytes, DropReason.DUPLICATE);
+            return;
+        }
+        channel.deliveredAsUpstream = true;
+        int skip = (int) (stream.logEnd - offset);
+        state.counters.duplicateBytes += skip;
+        state.trafficBytes += end - stream.logEnd;
+        stream.logEnd = end;
+        stream.appending = true;
+        // Processing continues in LiveCore.appended, once the shell has found the message boundaries.
+        state.emit(new LiveEffect.Append(stream.id, handle, skip, bytes - skip));
+    }
+
+    private void drop(long handle, int bytes, DropReason reason) {
+        if (reason == DropReason.DUPLICATE) {
+            state.counters.duplicateBytes += bytes;
+        } else {
+            state.counters.strayBytes += bytes;
+        }
+        state.emit(new LiveEffect.Drop(handle, reason));
+    }
+
+    private final class FrameHandler implements LiveFrame.Visitor {
+        private final PeerLink link;
+
+        FrameHandler(PeerLink link) {
+            this.link = link;
+        }
+
+        /** Returns whether the peer has the expected role, and fails the link if it does not. */
+        private boolean checkSenderRole(boolean child, String what) {
+            if (link.isChild() != child) {
+                components.neighbours().fail(link, "unexpected " + what + " from a " + (child ? "parent" : "child"));
+                return false;
+            }
+            return true;
+        }
+
+        @Override
+        public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
+            if (!link.isNextPeerAlias(frame.alias())) {
+                components
+                        .neighbours()
+                        .fail(
+                                link,
+                                "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
+                return;
+            }
+            boolean finished =
+                    components.endings().hasEndedPermanently(frame.stream(), !link.isChild() || frame.publisherBelow());
+            StreamState stream = finished ? null : findOrAdmit(frame);
+            if (stream == null) {
+                link.skipNextPeerAlias();
+                state.send(link, new LiveFrame.Ignored(frame.alias()));
+                if (finished) {
+                    components.endings().answerEndedAnnouncement(link, frame);
+                } else {
+                    components.absences().streamRefused(link, frame);
+                }
+                return;
+            }
+            link.refusedStreams.remove(stream.id);
+            Channel channel = link.channel(stream);
+            link.bindPeerAlias(channel);
+            channel.reannounced = false;
+            channel.peerFirstBoundary = frame.low();
+            channel.peerLastBoundary = frame.last();
+            channel.peerLogEnd = frame.have();
+            stream.setPublisherBelow(channel, link.isChild() && frame.publisherBelow());
+            if (frame.floor() > stream.floor) {
+                stream.floor = frame.floor();
+                components.rootDuty().floorAdvancedByOtherRoot();
+            }
+            components.announcer().announceToNeighbours(stream);
+            state.touch(stream);
+        }
+
+        private @Nullable StreamState findOrAdmit(LiveFrame.StreamAnnounced frame) {
+            StreamState known = state.streams.get(frame.stream());
+            if (known != null) {
+                return known;
+            }
+            TopicState topic = state.admitStream(frame.stream(), link.isChild());
+            if (topic == null) {
+                return null;
+            }
+            StreamState archived = state.archive.get(frame.stream());
+            StreamState stream = archived == null ? new StreamState(frame.stream(), topic, false) : archived;
+            RecoveryMessage.History history = link.history;
+            if (history != null && history.stream().equals(stream.id)) {
+                stream.timeline.merge(history, state.elapsedNanos());
+            }
+            if (archived == null) {
+                stream.mayPredateProcess =
+                        state.root && !state.wasConfirmed && frame.last().number() > 0;
+                if (state.archive.wasClosedAndDropped(stream.id)) {
+                    stream.closedUpToSerial = state.subscriptionSerial;
+                }
+                state.add(stream);
+            } else {
+                components.endings().revive(stream, topic);
+            }
+            return stream;
+        }
+
+        @Override
+        public void positions(LiveFrame.Positions frame) {
+            for (HeldRange held : frame.held()) {
+                Channel channel = link.byPeerAlias(held.alias());
+                if (channel != null) {
+                    channel.peerFirstBoundary = held.low();
+                    channel.peerLogEnd = held.have();
+                    components.upstreams().positionReceived(channel);
+                    state.touch(channel.stream);
+                } else if (!link.wasAssignedByPeer(held.alias())) {
+                    components
+                            .neighbours()
+                            .fail(link, "position for stream " + held.alias() + ", which was not announced");
+                    return;
+                }
+            }
+        }
+
+        @Override
+        public void grant(LiveFrame.Grant frame) {
+            Channel channel = link.byOwnAlias(frame.alias());
+            if (frame.from() < 0 || frame.until() < frame.from() || !link.wasAssignedHere(frame.alias())) {
+                components
+                        .neighbours()
+                        .fail(
+                                link,
+                                "invalid credit range for stream " + frame.alias() + ": " + frame.from() + " to "
+                                        + frame.until());
+                return;
+            }
+            if (channel == null) {
+                // This node no longer serves the stream on this link.
+                state.send(link, HeldRange.noLogFrame(frame.alias()));
+                return;
+            }
+            StreamState stream = channel.stream;
+            if (channel.sendCursor.open) {
+                channel.sendCursor.creditEnd = Math.max(channel.sendCursor.creditEnd, frame.until());
+            } else if (stream.hasLog && frame.from() >= stream.logStart) {
+                channel.sendCursor.openAt(frame.from(), frame.until());
+                channel.peerLogEnd = Math.max(channel.peerLogEnd, frame.from());
+            } else {
+                link.urgentPositions.add(channel);
+            }
+            state.touch(stream);
+        }
+
+        @Override
+        public void grantAhead(LiveFrame.GrantAhead frame) {
+            if (!checkSenderRole(true, "credit for an unannounced stream")) {
+                return;
+            }
+            Channel channel = link.byPeerAlias(frame.alias());
+            if (frame.from() < 0
+                    || frame.until() < frame.from()
+                    || (channel == null && !link.wasAssignedByPeer(frame.alias()))) {
+                components
+                        .neighbours()
+                        .fail(
+                                link,
+                                "invalid credit range for the peer's own stream " + frame.alias() + ": " + frame.from()
+                                        + " to " + frame.until());
+                return;
+            }
+            if (channel != null && canServeFrom(channel, frame.from())) {
+                channel.sendCursor.openAt(frame.from(), frame.until());
+                state.touch(channel.stream);
+            }
+        }
+
+        private boolean canServeFrom(Channel channel, long from) {
+            StreamState stream = channel.stream;
+            return stream.hasLog
+                    && channel != stream.upstream
+                    && channel.ownAlias > 0
+                    && !channel.sendCursor.open
+                    && from >= stream.firstBoundary.offset()
+                    && from <= stream.logEnd;
+        }
+
+        @Override
+        public void revoke(LiveFrame.Revoke frame) {
+            Channel channel = link.byOwnAlias(frame.alias());
+            if (channel != null) {
+                channel.sendCursor.close();
+                state.touch(channel.stream);
+                if (channel.stream.archived) {
+                    link.dropChannel(channel);
+                }
+            }
+        }
+
+        @Override
+        public void interest(LiveFrame.Interest frame) {
+            if (checkSenderRole(false, "topic interests")) {
+                components.interests().parentInterestsReceived(link, frame.wishes());
+            }
+        }
+
+        @Override
+        public void topicSynced(LiveFrame.TopicSynced frame) {
+            if (checkSenderRole(false, "synchronization marker for topic " + frame.topic())) {
+                components.reports().topicConfirmed(link, frame.topic());
+                components.absences().topicSynced(link);
+            }
+        }
+
+        @Override
+        public void patternSynced(LiveFrame.PatternSynced frame) {
+            if (checkSenderRole(
+                    false,
+                    "synchronization marker for pattern " + frame.pattern().text())) {
+                components.reports().topicConfirmed(link, frame.pattern().key());
+                components.absences().topicSynced(link);
+            }
+        }
+
+        @Override
+        public void patternRefused(LiveFrame.PatternRefused frame) {
+            if (checkSenderRole(false, "refusal of pattern " + frame.pattern().text())
+                    && components.reports().refused(link, frame.pattern().key())) {
+                components.interests().patternRefused(frame);
+            }
+        }
+
+        @Override
+        public void report(LiveFrame.Report frame) {
+            if (checkSenderRole(true, "report")) {
+                components.absences().beforeReport(link, frame);
+                components.reports().apply(link, frame, components.interests());
+            }
+        }
+
+        @Override
+        public void floors(LiveFrame.Floors frame) {
+            if (!checkSenderRole(false, "low watermarks")) {
+                return;
+            }
+            if (link == state.parent && !frame.term().equals(state.term)) {
+                state.term = frame.term();
+                components.receipts().termChanged(frame.term());
+                components.announcer().resendAllFloors();
+            }
+            for (Floor floor : frame.floors()) {
+                Channel channel = link.byPeerAlias(floor.alias());
+                if (channel != null) {
+                    channel.parentFloor = floor;
+                    components.rootDuty().adoptFloor(channel);
+                }
+            }
+        }
+
+        @Override
+        public void awaited(LiveFrame.Awaited frame) {
+            Channel channel = link.byPeerAlias(frame.alias());
+            if (channel != null) {
+                channel.awaitedOffset = Math.max(channel.awaitedOffset, frame.until());
+                channel.peerAwaits = true;
+                components.announcer().acknowledgementAwaited(channel.stream, frame.until());
+            }
+        }
+
+        @Override
+        public void evicted(LiveFrame.Evicted frame) {
+            if (checkSenderRole(false, "list of evicted members")) {
+                components.rootDuty().departed(frame.departed());
+                components.absences().evictionsReceived(frame.departed());
+            }
+        }
+
+        @Override
+        public void ended(LiveFrame.Ended frame) {
+            StreamState stream = state.streams.get(frame.stream());
+            if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
+                components
+                        .neighbours()
+                        .fail(link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
+                return;
+            }
+            components.endings().endedReceived(link, frame);
+        }
+
+        @Override
+        public void forget(LiveFrame.Forget frame) {
+            if (checkSenderRole(false, "request to forget " + frame.stream())) {
+                components.endings().forgetReceived(frame);
+            }
+        }
+
+        @Override
+        public void ignored(LiveFrame.Ignored frame) {
+            Channel channel = link.byOwnAlias(frame.alias());
+            if (channel != null && !channel.stream.archived) {
+                StreamState stream = channel.stream;
+                link.removeOwnAlias(channel);
+                // The peer has refused the stream, possibly because it wrongly concluded that the publisher is gone. If
+                // this node considers the stream still active (Channel.isStreamActive), it therefore announces the
+                // stream once more without delay. A second refusal means that the peer has no room for the stream.
+                channel.refusedByPeer = channel.reannounced || !channel.isStreamActive();
+                channel.refusedNanos = state.nowNanos;
+                channel.reannounced = true;
+                channel.advertisedLogEnd = Channel.NO_LOG;
+                // The peer keeps no state for the stream, so it will never update the progress that it last reported.
+                channel.hasExtent = false;
+                channel.sendCursor.close();
+                components.upstreams().cancelGrantAhead(channel);
+                components.announcer().announce(stream, link);
+                components.reports().excludeIfRefusing(channel);
+                state.touch(stream);
+            }
+        }
+
+        @Override
+        public void resumed(LiveFrame.Resumed frame) {
+            if (checkSenderRole(false, "request to resume " + frame.stream())) {
+                components.endings().resumedReceived(link, frame.stream());
+            }
+        }
+
+        @Override
+        public void demoted(LiveFrame.Demoted frame) {
+            Channel channel = link.byPeerAlias(frame.alias());
+            if (channel != null) {
+                channel.stream.demotedByNeighbour = frame.on();
+            }
+            if (channel != null && frame.on()) {
+                state.emit(new LiveEffect.DemotedByNeighbour(link.peer, channel.stream.id));
+            }
+        }
+
+        @Override
+        public void recovery(LiveFrame.Recovery frame) {
+            if (!link.supportsRecovery) {
+                link.supportsRecovery = true;
+                components.fetches().retryAll();
+            }
+            frame.message().accept(new RecoveryDispatcher(state, components, link));
+        }
+
+        @Override
+        public void leaving(LiveFrame.Leaving frame) {
+            if (checkSenderRole(true, "leave notice")) {
+                link.leaving = true;
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps this node among a topic's subscribers until the messages that arrived for a cancelled subscription are
+ * acknowledged. An acknowledgement counts the subscribers at the time when the low watermark passes its message. Without this
+ * class, the count would omit a subscription that is cancelled as soon as it has the message, and a publisher that requires
+ * this subscriber would fail.
+ *
+ * <p>A node is counted for a whole topic, not per message. Counting therefore ends early if another message arrives,
+ * because the cancelled subscription will never receive that message.
+ */
+final class LingeringCounts {
+    /** Limits the wait for a stalled watermark. By default, the publisher has given up after this time. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    /** @param offsets the offset up to which this node had each stream at the cancellation */
+    private record Pending(Map<StreamId, Long> offsets, long untilNanos) {
+        boolean stillApplies(TopicState topic, long nowNanos) {
+            boolean isAwaited = false;
+            for (StreamState stream : topic.streams.values()) {
+                if (stream.logEnd > offsets.getOrDefault(stream.id, 0L)) {
+                    return false;
+                }
+                isAwaited |= Math.min(stream.logEnd, stream.awaitedOffset) > stream.rootFloor;
+            }
+            return isAwaited && nowNanos < untilNanos;
+        }
+    }
+
+    private final LiveState state;
+    private final Map<TopicState, Pending> pending = new LinkedHashMap<>();
+
+    LingeringCounts(LiveState state) {
+        this.state = state;
+    }
+
+    /** Called before the subscription is removed. */
+    void cancelled(SubscriptionState subscription) {
+        for (TopicState topic : subscription.topic.coveredTopics()) {
+            // Keep no count if messages were missed here. Once the subscription is removed, nothing would record that.
+            if (topic.streams.values().stream().anyMatch(StreamState::isMissedLocally)) {
+                pending.remove(topic);
+                topic.isCountPending = false;
+                continue;
+            }
+            Map<StreamId, Long> offsets = new TreeMap<>();
+            topic.streams.forEach((id, stream) -> offsets.put(id, stream.logEnd));
+            Pending count = new Pending(offsets, state.nowNanos + WAIT_MAX.toNanos());
+            if (count.stillApplies(topic, state.nowNanos)) {
+                pending.put(topic, count);
+                topic.isCountPending = true;
+            }
+        }
+    }
+
+    /** Ends the counts that no longer apply. Must run before a new message is reported or acknowledged. */
+    void tick() {
+        if (pending.isEmpty()) {
+            return;
+        }
+        Iterator<Map.Entry<TopicState, Pending>> entries = pending.entrySet().iterator();
+        while (entries.hasNext()) {
+            Map.Entry<TopicState, Pending> entry = entries.next();
+            TopicState topic = entry.getKey();
+            if (!entry.getValue().stillApplies(topic, state.nowNanos)) {
+                entries.remove();
+                topic.isCountPending = false;
+                state.touch(topic);
+                topic.streams.values().forEach(state::touch);
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Pending count : pending.values()) {
+            next = Math.min(next, count.untilNanos());
+        }
+        return next;
+    }
+}

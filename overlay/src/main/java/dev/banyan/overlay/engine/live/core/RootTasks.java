@@ -1,0 +1,272 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/**
+ * Performs the root's tasks: it advances low watermarks, evicts unreachable members, ends the streams whose publishers
+ * are gone, and orders ended streams to be archived. On other nodes, it forwards the root's decisions to the children.
+ */
+final class RootTasks {
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final LiveReports reports;
+    private final Announcer announcer;
+    private final StreamEndings endings;
+    private final Receipts receipts;
+    private final Absences absences;
+    private final LinkedHashSet<StreamState> changedStreams = new LinkedHashSet<>();
+    /** The most recent departures, kept for children that attach later. */
+    private final Deque<Departed> departed = new ArrayDeque<>();
+
+    private long rootSinceNanos;
+    private long lastFrozenNanos;
+    private long floorsDueNanos;
+    /** Replaces {@link #floorsDueNanos} while no change is urgent. */
+    private long nonUrgentFloorsDueNanos;
+
+    private boolean urgent;
+    private boolean frozen;
+
+    RootTasks(
+            LiveState state,
+            LiveRoster roster,
+            LiveReports reports,
+            Announcer announcer,
+            StreamEndings endings,
+            Receipts receipts,
+            Absences absences) {
+        this.absences = absences;
+        this.state = state;
+        this.roster = roster;
+        this.reports = reports;
+        this.announcer = announcer;
+        this.endings = endings;
+        this.receipts = receipts;
+    }
+
+    void becameRoot() {
+        rootSinceNanos = state.nowNanos;
+        lastFrozenNanos = state.nowNanos;
+        frozen = true;
+        newTerm();
+        markAllChanged();
+    }
+
+    private void markAllChanged() {
+        changedStreams.addAll(state.streams.values());
+        urgent = true;
+    }
+
+    /**
+     * Handles a low watermark that another root has advanced. That root may have stopped waiting for members without
+     * this node's knowledge. If this node is the root, it therefore starts a new {@link RootTerm}. The new term tells
+     * the publishers' nodes that their pending acknowledgements may not list all departures.
+     */
+    void floorAdvancedByOtherRoot() {
+        if (state.root) {
+            newTerm();
+        }
+    }
+
+    private void newTerm() {
+        receipts.termChanged(state.newTerm());
+        announcer.resendAllFloors();
+    }
+
+    void changed(StreamState stream) {
+        if (state.root) {
+            changedStreams.add(stream);
+            // A changed subscriber count is urgent too, because a publisher may be waiting for subscribers.
+            urgent = urgent
+                    || stream.isReportUrgent()
+                    || stream.subscriberCount != stream.topic.subscriberCount().members();
+        }
+    }
+
+    /** Records members that are no longer waited for, and forwards them to the children. */
+    void departed(List<Departed> members) {
+        if (members.isEmpty()) {
+            return;
+        }
+        List<Departed> news = new ArrayList<>();
+        List<Departed> repeated = new ArrayList<>();
+        for (Departed member : members) {
+            // Deduplicate only demotions. A member receives the whole list from every new parent, and detects that it
+            // was evicted again only if the list names it more often than before.
+            boolean known = member.cause() == Departed.Cause.DEMOTED && departed.remove(member);
+            (known && member.stream().isPresent() ? repeated : news).add(member);
+            departed.addLast(member);
+            if (departed.size() > state.settings.departedLimit()) {
+                departed.removeFirst();
+            }
+        }
+        sendDepartures(news, repeated);
+    }
+
+    /**
+     * Sends departures to the children.
+     *
+     * @param news the departures that every child receives
+     * @param repeated demotions that were sent before. The stream's publisher needs them for its acknowledgements, so they
+     *     are repeated only to a child whose subtree may contain the publisher ({@link Channel#mayLeadToPublisher})
+     */
+    private void sendDepartures(List<Departed> news, List<Departed> repeated) {
+        receipts.departed(news);
+        receipts.departed(repeated);
+        for (PeerLink link : state.links.values()) {
+            if (!link.isChild()) {
+                continue;
+            }
+            List<Departed> toSend = new ArrayList<>(news);
+            for (Departed member : repeated) {
+                Channel channel = link.channels.get(member.stream().orElseThrow());
+                if (channel != null && channel.mayLeadToPublisher()) {
+                    toSend.add(member);
+                }
+            }
+            if (!toSend.isEmpty()) {
+                state.send(link, new LiveFrame.Evicted(toSend));
+            }
+        }
+    }
+
+    /** Sends a new child the recent departures, which it may have missed. */
+    void sendRecentDepartures(PeerLink child) {
+        if (!departed.isEmpty()) {
+            state.send(child, new LiveFrame.Evicted(List.copyOf(departed)));
+        }
+    }
+
+    /**
+     * Applies the low watermark that a parent has sent. An offset from a former parent remains valid, because watermarks
+     * never decrease. A former parent's subscriber count is used only if its offset advances the watermark, because the
+     * resulting acknowledgements must report that count.
+     */
+    void adoptFloor(Channel channel) {
+        Floor received = channel.parentFloor;
+        if (received == null) {
+            return;
+        }
+        StreamState stream = channel.stream;
+        if (channel.link == state.parent || received.offset() > stream.rootFloor) {
+            stream.subscriberCount = received.members();
+        }
+        stream.rootFloor = Math.max(stream.rootFloor, received.offset());
+        stream.floor = Math.max(stream.floor, received.offset());
+        if (channel.link == state.parent) {
+            stream.frozen = received.frozen();
+        }
+        receipts.floorChanged(stream);
+        announcer.floorChanged(stream);
+        state.touch(stream);
+    }
+
+    void tick() {
+        roster.evictOverdue();
+        if (!state.root) {
+            return;
+        }
+        if (state.parent == null) {
+            roster.dropRecordsToReport();
+        }
+        if (roster.hasDeparted() || reports.hasDeparted()) {
+            List<Departed> gone = new ArrayList<>(roster.takeDeparted());
+            gone.addAll(reports.takeDeparted());
+            absences.evictionsReceived(gone);
+            departed(gone);
+            if (frozen) {
+                // Some low watermarks may have been waiting only for these members.
+                markAllChanged();
+            }
+        }
+        updateFrozen();
+        if (state.nowNanos >= nextFloorsNanos() && !changedStreams.isEmpty()) {
+            floorsDueNanos = state.nowNanos + state.settings.reportInterval().toNanos();
+            nonUrgentFloorsDueNanos = Math.max(floorsDueNanos, state.nowNanos + LiveReports.NON_URGENT_INTERVAL_NANOS);
+            urgent = false;
+            advanceFloors();
+        }
+        if (state.nowNanos >= endings.nextWakeNanos(lastFrozenNanos)) {
+            endings.endLostStreams(lastFrozenNanos);
+        }
+    }
+
+    private void updateFrozen() {
+        boolean now = roster.isAnybodyMissing() || isNewRoot();
+        if (now) {
+            lastFrozenNanos = state.nowNanos;
+        }
+        if (now != frozen) {
+            frozen = now;
+            markAllChanged();
+        }
+    }
+
+    /** Whether this root is so new that some members may not have attached to it yet. */
+    private boolean isNewRoot() {
+        return state.nowNanos < attachDeadlineNanos();
+    }
+
+    private long attachDeadlineNanos() {
+        return rootSinceNanos + state.settings.orphanGrace().toNanos();
+    }
+
+    private void advanceFloors() {
+        List<StreamState> all = List.copyOf(changedStreams);
+        changedStreams.clear();
+        for (StreamState stream : all) {
+            if (state.streams.get(stream.id) != stream) {
+                continue;
+            }
+            Extent extent = reports.extent(stream, 0);
+            long most = extent.most().offset();
+            long least = extent.least() == Extent.NOBODY ? most : extent.least();
+            boolean waits = frozen && (isNewRoot() || roster.awaitsMissing(stream.id));
+            long floor = waits ? stream.floor : Math.max(stream.floor, least);
+            int members = Math.max(0, stream.topic.subscriberCount().members() - extent.demoted());
+            if (roster.staleCounts.holdsBack(stream) || (least == 0 && floor > 0)) {
+                // The subscriber count is unreliable: a child still counts a member that has moved or restarted, or a
+                // member has not reported its progress yet. Do not raise the count, because acknowledgements present it
+                // as the number of members that have the bytes below the watermark.
+                members = Math.min(members, stream.subscriberCount);
+            }
+            boolean moves = !waits && floor != stream.rootFloor;
+            List<Departed> omitted = moves ? reports.omittedMembers(stream) : List.of();
+            if (!omitted.isEmpty()) {
+                // Before the new watermark, send the list of the members that the root did not wait for. The watermark
+                // triggers acknowledgements to the publisher, and each acknowledgement must include the list.
+                sendDepartures(List.of(), omitted);
+            }
+            if (moves || members != stream.subscriberCount || waits != stream.frozen) {
+                stream.floor = floor;
+                stream.rootFloor = floor;
+                stream.subscriberCount = members;
+                stream.frozen = waits;
+                announcer.floorChanged(stream);
+                receipts.floorChanged(stream);
+                state.touch(stream);
+            }
+            endings.endIfLost(stream, lastFrozenNanos);
+            endings.forgetIfAllHaveIt(stream, most, frozen);
+        }
+    }
+
+    private long nextFloorsNanos() {
+        return urgent ? floorsDueNanos : nonUrgentFloorsDueNanos;
+    }
+
+    long nextWakeNanos() {
+        if (!state.root) {
+            return roster.nextEvictionNanos();
+        }
+        long next = Math.min(roster.nextEvictionNanos(), endings.nextWakeNanos(lastFrozenNanos));
+        if (frozen && isNewRoot()) {
+            next = Math.min(next, attachDeadlineNanos());
+        }
+        return changedStreams.isEmpty() ? next : Math.min(next, nextFloorsNanos());
+    }
+}

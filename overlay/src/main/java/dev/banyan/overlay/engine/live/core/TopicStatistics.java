@@ -1,0 +1,26 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * The statistics of a publish/subscribe topic at one node. Only the root's statistics cover all members.
+ *
+ * @param publishers the number of known streams that have not ended
+ * @param subscribers the number of subscribing members in the node's subtree, including the node itself
+ * @param messages the number of messages published so far in the known streams; decreases when an ended stream moves to
+ *     the {@link Archive}
+ * @param behindBytes the published bytes that are not yet known to have reached all subscribers that have not departed
+ */
+public record TopicStatistics(String topic, int publishers, int subscribers, long messages, long behindBytes) {
+    static TopicStatistics of(TopicState topic) {
+        int publishers = 0;
+        long messages = 0;
+        long behindBytes = 0;
+        for (StreamState stream : topic.streams.values()) {
+            StreamPosition last = stream.lastKnown();
+            publishers += stream.isEnded() ? 0 : 1;
+            messages += last.number();
+            behindBytes += Math.max(0, last.offset() - stream.floor);
+        }
+        return new TopicStatistics(
+                topic.name, publishers, topic.subscriberCount().members(), messages, behindBytes);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects that owners of state entries have departed. It is active only on the root, whose roster lists all members. An owner must be
+ * missing from the roster for a timeout, because a member that changes its parent is briefly in no roster.
+ *
+ * <p>Every false positive costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
+ * missing members are still returning, and while half of a large group is missing, since the root itself has then probably been cut off.
+ */
+final class DepartureDetector {
+    private static final long TIMEOUT_MIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long LONG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** Lengthens the timeout above 2,000 members: reports take longer to climb a larger tree, and a false positive costs more. */
+    private static final long TIMEOUT_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
+    /** The longest that an owner can be missing before it counts as departed, and the time for which a root counts as new. */
+    private static final long TIMEOUT_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** With fewer members, false positives are cheap. */
+    private static final int LARGE_GROUP_MEMBERS = 32;
+
+    /** The incarnations by name: a new one may arrive before the previous one is evicted. */
+    private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
+    /** The time since which each missing owner has been absent from the roster; earliest first. */
+    private LinkedHashMap<String, Long> missingSinceNanos = new LinkedHashMap<>();
+
+    private boolean cpuStarved;
+    private boolean isRoot;
+    private long newRootUntilNanos;
+    /** Departures are postponed until this time, because missing members are still returning. */
+    private long growingUntilNanos;
+
+    void becameRoot(List<NodeId> present, long nowNanos) {
+        ceasedToBeRoot();
+        isRoot = true;
+        newRootUntilNanos = nowNanos + TIMEOUT_MAX_NANOS;
+        growingUntilNanos = nowNanos;
+        present.forEach(member -> attached(member, nowNanos));
+    }
+
+    /** Sets whether this node is short of CPU time. If so, the timeout is longer, because members take longer to find a new parent. */
+    void cpuStarved(boolean nowStarved) {
+        cpuStarved = nowStarved;
+    }
+
+    private long timeoutNanos() {
+        long forSizeNanos = (members.size() + missingSinceNanos.size()) * TIMEOUT_NANOS_PER_MEMBER;
+        return cpuStarved
+                ? LONG_TIMEOUT_NANOS
+                : Math.min(LONG_TIMEOUT_NANOS, Math.max(TIMEOUT_MIN_NANOS, forSizeNanos));
+    }
+
+    void ceasedToBeRoot() {
+        isRoot = false;
+        members.clear();
+        missingSinceNanos = new LinkedHashMap<>();
+    }
+
+    boolean isMember(String name) {
+        return members.containsKey(name);
+    }
+
+    void attached(NodeId member, long nowNanos) {
+        if (!isRoot) {
+            return;
+        }
+        members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
+        boolean returned = missingSinceNanos.remove(member.name()) != null;
+        if (returned && (nowNanos < newRootUntilNanos || missingSinceNanos.size() >= LARGE_GROUP_MEMBERS)) {
+            growingUntilNanos = nowNanos + timeoutNanos();
+        }
+    }
+
+    void detached(NodeId member) {
+        TreeSet<Long> lives = members.get(member.name());
+        if (lives != null) {
+            lives.remove(member.incarnation());
+            if (lives.isEmpty()) {
+                members.remove(member.name());
+            }
+        }
+    }
+
+    /** Starts the timer for an owner of live entries, if this node is the root and the owner is not in the roster. */
+    void startTimerIfMissing(String owner, long nowNanos) {
+        if (isRoot && !members.containsKey(owner)) {
+            missingSinceNanos.putIfAbsent(owner, nowNanos);
+        }
+    }
+
+    /** Removes and returns the owners whose timers have expired. */
+    List<String> takeDeparted(long nowNanos) {
+        List<String> gone = new ArrayList<>();
+        while (nextWakeNanos() <= nowNanos) {
+            String owner = missingSinceNanos.keySet().iterator().next();
+            missingSinceNanos.remove(owner);
+            gone.add(owner);
+        }
+        return gone;
+    }
+
+    long nextWakeNanos() {
+        if (missingSinceNanos.isEmpty()) {
+            return TreeProtocol.NEVER;
+        }
+        long sinceNanos = missingSinceNanos.values().iterator().next();
+        long latestNanos = sinceNanos + TIMEOUT_MAX_NANOS;
+        boolean isHalfMissing = missingSinceNanos.size() >= members.size()
+                && missingSinceNanos.size() + members.size() >= LARGE_GROUP_MEMBERS;
+        return isHalfMissing
+                ? latestNanos
+                : Math.min(latestNanos, Math.max(sinceNanos + timeoutNanos(), growingUntilNanos));
+    }
+}

@@ -1,0 +1,27 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Upper limits on the versions ({@link Entry#life}, {@link Presence#stamp}) that a node with certificates accepts. The limits are far beyond
+ * any honest value and advance with the clock, so no member can claim a version that cannot be superseded a moment later.
+ */
+final class VersionLimits {
+    /** About 139 years. Lives start as times in milliseconds. */
+    private static final long AHEAD_MILLIS = 1L << 42;
+
+    /** Allows for clock skew: an owner must accept every presence that others accept, and they must accept the entries that override it. */
+    private static final long SKEW_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    private VersionLimits() {}
+
+    static boolean admits(Presence presence, boolean isOwn, long nowMillis) {
+        long limit = nowMillis + AHEAD_MILLIS + (isOwn ? SKEW_MILLIS : 0);
+        return presence.stamp() <= limit && presence.life() >= 0 && presence.life() <= limit;
+    }
+
+    static boolean admits(Entry entry, long nowMillis) {
+        return entry.life() <= nowMillis + AHEAD_MILLIS + 2 * SKEW_MILLIS
+                && (entry.seal().isPresent() || entry.number() <= Long.MAX_VALUE / 2);
+    }
+}

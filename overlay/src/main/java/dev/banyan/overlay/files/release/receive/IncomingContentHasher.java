@@ -1,0 +1,140 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.store.ContentId;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Computes the {@link ContentId} of an arriving directory while its chunks are written, so that little is left to read
+ * at the end. Chunks that arrive out of order wait in memory, and are read back only if there are too many. Blocking
+ * and thread-safe.
+ */
+final class IncomingContentHasher {
+    /** The most chunks hashed per written chunk. More than one, so that the digest catches up after a gap. */
+    private static final int CATCH_UP_CHUNKS = 8;
+
+    /** Most bytes that wait in memory for an earlier chunk. */
+    private static final int WAITING_BYTES_MAX = 16 << 20;
+
+    private final TransferHeader header;
+    private final ManifestReader.Bytes stored;
+    private final BitSet writtenChunks = new BitSet();
+    /** Copies of written chunks that are not hashed yet, by index. Guarded by {@link #writtenChunks}, as is {@link #closed}. */
+    private final Map<Integer, ByteBuf> unhashedChunks = new HashMap<>();
+
+    private boolean closed;
+    private final Lock hashLock = new ReentrantLock();
+    private final ContentId id = new ContentId();
+    private int nextChunk;
+
+    IncomingContentHasher(TransferHeader header, ManifestReader.Bytes stored) {
+        this.header = header;
+        this.stored = stored;
+    }
+
+    /** Adds bytes that have just been stored. The caller must hold no lock that a read needs. */
+    void add(long position, ByteBuf bytes) throws IOException {
+        if (position % header.chunkBytes() != 0) {
+            return;
+        }
+        ByteBuf rest = bytes.slice();
+        for (int chunk = (int) (position / header.chunkBytes());
+                rest.isReadable() && rest.readableBytes() >= header.chunkLength(chunk);
+                chunk++) {
+            hash(chunk, rest.readSlice(header.chunkLength(chunk)));
+        }
+    }
+
+    private void hash(int chunk, ByteBuf bytes) throws IOException {
+        if (!hashLock.tryLock()) {
+            if (!bufferChunk(chunk, bytes)) {
+                return;
+            }
+            hashLock.lock();
+        }
+        try {
+            if (chunk == nextChunk && !isWritten(chunk)) {
+                synchronized (writtenChunks) {
+                    writtenChunks.set(nextChunk++);
+                }
+                id.add(bytes);
+            } else {
+                bufferChunk(chunk, bytes);
+            }
+            for (int count = 0; count < CATCH_UP_CHUNKS && isWritten(nextChunk); count++) {
+                hashNext();
+            }
+        } finally {
+            hashLock.unlock();
+        }
+    }
+
+    /**
+     * Keeps a chunk in memory if there is room. Returns whether the writer should wait because hashing lags although no
+     * chunk is missing. Without waiting, chunks would have to be read back from disk, which would make hashing lag further.
+     */
+    private boolean bufferChunk(int chunk, ByteBuf bytes) {
+        int countMax = WAITING_BYTES_MAX / header.chunkBytes();
+        synchronized (writtenChunks) {
+            if (!writtenChunks.get(chunk) && !closed && unhashedChunks.size() < countMax) {
+                // A copy, because the caller may reuse its buffer.
+                unhashedChunks.put(
+                        chunk,
+                        BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
+            }
+            writtenChunks.set(chunk);
+            return unhashedChunks.size() >= countMax / 2 && writtenChunks.nextClearBit(0) > chunk;
+        }
+    }
+
+    private boolean isWritten(int chunk) {
+        synchronized (writtenChunks) {
+            return writtenChunks.get(chunk);
+        }
+    }
+
+    private void hashNext() throws IOException {
+        ByteBuf held;
+        synchronized (writtenChunks) {
+            held = unhashedChunks.remove(nextChunk);
+        }
+        if (held == null) {
+            long from = header.chunkOffset(nextChunk);
+            id.add(stored, from, from + header.chunkLength(nextChunk));
+        } else {
+            id.add(held);
+            held.release();
+        }
+        nextChunk++;
+    }
+
+    /** Reads the chunks that are not hashed yet, and returns the ID. Call once. */
+    String finish() throws IOException {
+        hashLock.lock();
+        try {
+            while (nextChunk < header.chunkCount()) {
+                hashNext();
+            }
+            return id.finish();
+        } finally {
+            hashLock.unlock();
+        }
+    }
+
+    /** Releases the waiting chunks. */
+    void close() {
+        synchronized (writtenChunks) {
+            closed = true;
+            unhashedChunks.values().forEach(ByteBuf::release);
+            unhashedChunks.clear();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Counts findings of one kind and keeps the first few for a message. One thread at a time. */
+final class ScanFindings {
+    private static final int KEPT_MAX = 5;
+
+    private final List<String> examples = new ArrayList<>();
+    private long count;
+
+    void add(String example) {
+        count++;
+        if (examples.size() < KEPT_MAX) {
+            examples.add(UntrustedText.sanitiseReason(example));
+        }
+    }
+
+    /** Fails the send of a directory if there are findings. */
+    void failIfAny(Path directory, String problem, String advice) throws StoreException {
+        Optional<String> reason = warning(problem, advice);
+        if (reason.isPresent()) {
+            throw new StoreException(StoreException.Kind.IO, "cannot send " + directory + ": " + reason.get());
+        }
+    }
+
+    /** Returns a text of the form {@code PROBLEM: a, b and 3 more; ADVICE}; empty without findings. The advice may be empty. */
+    Optional<String> warning(String problem, String advice) {
+        long more = count - examples.size();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(problem + ": " + String.join(", ", examples) + (more > 0 ? " and " + more + " more" : "")
+                        + (advice.isEmpty() ? "" : "; " + advice));
+    }
+}

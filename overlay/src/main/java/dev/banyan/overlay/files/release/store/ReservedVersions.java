@@ -1,0 +1,55 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.files.release.core.VersionHistory;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Protects versions from deletion until they become current or pinned: those just stored, and those returned by {@link Versions#findAndReserve}.
+ * Eviction skips all of them. Pruning checks only for those just stored, whose last use comes from the file system's clock, which may
+ * differ from the node's; the others are safe because their last use is recent. Shared by all nodes of the JVM; thread-safe.
+ */
+final class ReservedVersions {
+    /** By the directory of the version; {@code hasArrived} marks those just stored. Entries expire after {@link VersionHistory#PRUNING_GRACE}. */
+    private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
+
+    private record Entry(long sinceNanos, boolean hasArrived) {
+        boolean hasExpired() {
+            return System.nanoTime() - sinceNanos > VersionHistory.PRUNING_GRACE.toNanos();
+        }
+    }
+
+    private ReservedVersions() {}
+
+    static void add(StoredVersion version) {
+        put(version, hasArrived(version));
+    }
+
+    static void addArrived(StoredVersion version) {
+        put(version, true);
+    }
+
+    private static void put(StoredVersion version, boolean hasArrived) {
+        ENTRIES.values().removeIf(Entry::hasExpired);
+        ENTRIES.put(version.directory(), new Entry(System.nanoTime(), hasArrived));
+    }
+
+    /** Call once the history or a pin protects the version. */
+    static void remove(StoredVersion version) {
+        ENTRIES.remove(version.directory());
+    }
+
+    static boolean contains(StoredVersion version) {
+        return entry(version).isPresent();
+    }
+
+    static boolean hasArrived(StoredVersion version) {
+        return entry(version).filter(Entry::hasArrived).isPresent();
+    }
+
+    private static Optional<Entry> entry(StoredVersion version) {
+        return Optional.ofNullable(ENTRIES.get(version.directory())).filter(entry -> !entry.hasExpired());
+    }
+}

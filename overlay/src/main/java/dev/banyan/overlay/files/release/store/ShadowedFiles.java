@@ -1,0 +1,73 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.text.NameList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the new or changed files of a version that its application does not see, because their path links to shared storage. Blocking. */
+public final class ShadowedFiles {
+    private static final int NAMED_MAX = 3;
+
+    private ShadowedFiles() {}
+
+    /**
+     * Lists the files for an operator; empty if there are none. A file that is identical in the replaced version is omitted, because it is
+     * usually a template that the operator has filled in.
+     *
+     * @param version a version whose shared paths are linked
+     */
+    public static Optional<String> describe(StoredVersion version, Optional<StoredVersion> replaced)
+            throws IOException {
+        SharedPaths paths = new SharedPaths(version.directory());
+        List<String> hidden = new ArrayList<>();
+        for (String shared : paths.linkedPaths()) {
+            Path shipped = paths.sentLocation(Path.of(shared));
+            if (shipped.startsWith(version.files())) {
+                continue;
+            }
+            try (Stream<Path> files = Files.find(shipped, Integer.MAX_VALUE, (path, facts) -> facts.isRegularFile())) {
+                for (Iterator<Path> each = files.iterator(); each.hasNext(); ) {
+                    Path file = each.next();
+                    Path relative = Path.of(shared).resolve(shipped.relativize(file));
+                    if (!isIdenticalIn(file, relative, replaced)
+                            && !hasSameContent(file, version.files().resolve(relative))) {
+                        hidden.add(relative.toString());
+                    }
+                }
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        return Optional.of(hidden.stream().sorted().toList())
+                .filter(names -> !names.isEmpty())
+                .map(names -> NameList.abbreviated(names, NAMED_MAX));
+    }
+
+    private static boolean isIdenticalIn(Path file, Path relative, Optional<StoredVersion> version) {
+        return version.filter(other -> {
+                    Path original = new SharedPaths(other.directory()).sentLocation(relative);
+                    // If that version has no such file, the path leads into the shared storage.
+                    return Files.isRegularFile(original, LinkOption.NOFOLLOW_LINKS) && hasSameContent(file, original);
+                })
+                .isPresent();
+    }
+
+    /** Whether two files have the same content. False if the node cannot read one, as may happen with a secret. */
+    private static boolean hasSameContent(Path file, Path other) {
+        try {
+            return Files.isRegularFile(other)
+                    && Files.size(file) == Files.size(other)
+                    && Files.mismatch(file, other) < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package dev.banyan.overlay.files.signing;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The signed description of a transfer: everything that decides the effect of a transfer on a recipient.
+ *
+ * @param kind a tag for the kind, followed by the fields that are specific to that kind
+ * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
+ * @param recipients the recipient names in the announcement
+ * @param selected if the recipients are too many for the announcement, a hash of each recipient's name, in Base64; otherwise empty
+ * @param sentMillis the clock reading that orders the transfers of this name
+ * @param validUntilMillis when the signer's certificate expires; signed, because a relay could attach a later certificate for the same key
+ */
+record TransferStatement(
+        String cluster,
+        String group,
+        TransferId id,
+        List<String> kind,
+        String name,
+        long bytes,
+        long chunkBytes,
+        String digest,
+        long mode,
+        long modifiedNanos,
+        List<String> recipients,
+        String selected,
+        long sentMillis,
+        long validUntilMillis) {
+    private static final String TAG = "banyan transfer 1";
+    private static final String RELEASE = "release";
+    private static final String SUPPLY = "supply";
+    private static final int LIST_MAX = 1 << 20;
+
+    /** Lets 15,000 hashes fit into a control frame. Among 10,000 hashes, an unselected name collides with a probability of 2 in a million. */
+    private static final int NAME_HASH_BYTES = 4;
+
+    static TransferStatement of(
+            String cluster, String group, TransferHeader header, byte[] digest, Instant validUntil) {
+        ByteArrayOutputStream hashes = new ByteArrayOutputStream();
+        if (header.recipients().isSelection()) {
+            header.recipients().members().forEach(member -> hashes.writeBytes(hash(header.id(), member)));
+        }
+        return new TransferStatement(
+                cluster,
+                group,
+                header.id(),
+                header.kind().accept(new KindFields()),
+                header.fileName(),
+                header.fileBytes(),
+                header.chunkBytes(),
+                HexFormat.of().formatHex(digest),
+                header.metadata().mode(),
+                header.metadata().modifiedNanos(),
+                header.recipients().announced().names(),
+                Base64.getEncoder().encodeToString(hashes.toByteArray()),
+                header.kind().sentMillis(),
+                validUntil.toEpochMilli());
+    }
+
+    private static byte[] hash(TransferId id, String member) {
+        return Arrays.copyOf(
+                Sha256.create()
+                        .digest(new FieldWriter()
+                                .text(id.toString())
+                                .text(member)
+                                .toBytes()),
+                NAME_HASH_BYTES);
+    }
+
+    /** Parses untrusted bytes, or throws {@link IllegalArgumentException}. */
+    static TransferStatement decode(byte[] encoded) {
+        FieldReader in = new FieldReader(encoded);
+        if (!in.text().equals(TAG)) {
+            throw new IllegalArgumentException("unknown format");
+        }
+        return new TransferStatement(
+                in.text(),
+                in.text(),
+                TransferId.parse(in.text()),
+                in.texts(LIST_MAX),
+                in.text(),
+                in.number(),
+                in.number(),
+                in.text(),
+                in.number(),
+                in.number(),
+                in.texts(LIST_MAX),
+                Base64.getEncoder().encodeToString(in.bytes()),
+                in.number(),
+                in.number());
+    }
+
+    byte[] encode() {
+        return new FieldWriter()
+                .text(TAG)
+                .text(cluster)
+                .text(group)
+                .text(id.toString())
+                .texts(kind)
+                .text(name)
+                .number(bytes)
+                .number(chunkBytes)
+                .text(digest)
+                .number(mode)
+                .number(modifiedNanos)
+                .texts(recipients)
+                .bytes(Base64.getDecoder().decode(selected))
+                .number(sentMillis)
+                .number(validUntilMillis)
+                .toBytes();
+    }
+
+    /** Names the first part in which a received transfer differs from this signed one; empty if they match. */
+    Optional<String> firstDifference(TransferStatement received) {
+        Map<String, Boolean> same = new LinkedHashMap<>();
+        same.put("group", cluster.equals(received.cluster) && group.equals(received.group));
+        same.put("ID", id.equals(received.id));
+        same.put("name", name.equals(received.name));
+        same.put("kind or version", kind.equals(received.kind));
+        same.put("content", hasContentOf(received));
+        same.put("mode or time", mode == received.mode && modifiedNanos == received.modifiedNanos);
+        same.put("recipient list", recipients.equals(received.recipients) && selectsAllOf(received));
+        same.put("order", sentMillis == received.sentMillis);
+        return same.entrySet().stream()
+                .filter(part -> !part.getValue())
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private boolean hasContentOf(TransferStatement received) {
+        return bytes == received.bytes && chunkBytes == received.chunkBytes && digest.equals(received.digest);
+    }
+
+    /** Whether the received recipients are a subset of the signed ones. A recipient of a selection knows only its own name. */
+    private boolean selectsAllOf(TransferStatement received) {
+        Set<Integer> wanted = hashes(received.selected);
+        return selected.isEmpty() == wanted.isEmpty() && hashes(selected).containsAll(wanted);
+    }
+
+    private static Set<Integer> hashes(String encoded) {
+        Set<Integer> hashes = new HashSet<>();
+        for (ByteBuffer all = ByteBuffer.wrap(Base64.getDecoder().decode(encoded));
+                all.remaining() >= NAME_HASH_BYTES; ) {
+            hashes.add(all.getInt());
+        }
+        return hashes;
+    }
+
+    boolean isRelease() {
+        return kind.indexOf(RELEASE) == 0;
+    }
+
+    /** Whether this statement describes a release with the same directory name and content as the given supply. */
+    boolean isReleaseOf(TransferStatement supply) {
+        return isRelease()
+                && cluster.equals(supply.cluster)
+                && supply.name.lastIndexOf('@') == name.length()
+                && supply.name.startsWith(name)
+                && contentFields().equals(supply.contentFields())
+                // A holder may have stored the version without its owners, but must not add them.
+                && (kind.contains(KindFields.OWNERS) || !supply.kind.contains(KindFields.OWNERS))
+                && hasContentOf(supply);
+    }
+
+    private List<String> contentFields() {
+        return kind.stream().skip(1).limit(KindFields.CONTENT_FIELDS).toList();
+    }
+
+    private static final class KindFields implements TransferKind.Visitor<List<String>> {
+        /** The number of fields after the tag that a supply has in common with its release. */
+        static final int CONTENT_FIELDS = 4;
+
+        static final String OWNERS = "with owners";
+
+        @Override
+        public List<String> file(TransferKind.File kind) {
+            return List.of("file");
+        }
+
+        @Override
+        public List<String> piped(TransferKind.Piped kind) {
+            return List.of("piped", Long.toString(kind.bytesMax()));
+        }
+
+        @Override
+        public List<String> release(TransferKind.Release kind) {
+            return directory(RELEASE, kind.directory());
+        }
+
+        @Override
+        public List<String> supply(TransferKind.Supply kind) {
+            return directory(SUPPLY, kind.directory());
+        }
+
+        @Override
+        public List<String> rollback(TransferKind.Rollback kind) {
+            List<String> fields = directory("rollback", kind.directory());
+            RollbackTarget target = kind.target();
+            fields.add(Sha256.hex(new FieldWriter()
+                    .text(target.content())
+                    .texts(target.holders())
+                    .flag(target.forNewMembers())
+                    .texts(target.senders())
+                    .toBytes()));
+            return fields;
+        }
+
+        @Override
+        public List<String> fetched(TransferKind.Fetched kind) {
+            throw new IllegalArgumentException("downloads are not signed");
+        }
+
+        @Override
+        public List<String> dryRun(TransferKind.DryRun kind) {
+            throw new IllegalArgumentException("dry runs are not signed");
+        }
+
+        private static List<String> directory(String tag, DirectoryHeader version) {
+            return new ArrayList<>(List.of(
+                    tag,
+                    Integer.toString(version.format()),
+                    version.version(),
+                    Long.toString(version.manifestBytes()),
+                    Integer.toString(version.keepVersions()),
+                    version.withOwners() ? OWNERS : "without owners"));
+        }
+    }
+}

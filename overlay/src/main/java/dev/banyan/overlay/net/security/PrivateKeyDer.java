@@ -1,0 +1,104 @@
+package dev.banyan.overlay.net.security;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Reads private keys in DER: PKCS#8, and the older RSA (PKCS#1) and EC (SEC 1) forms, which it converts to PKCS#8. */
+final class PrivateKeyDer {
+    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+
+    private static final int INTEGER = 0x02;
+    private static final int OCTETS = 0x04;
+    private static final int SEQUENCE = 0x30;
+    /** The DER tag of the curve parameters in a SEC 1 key. */
+    private static final int CURVE = 0xA0;
+
+    private static final byte[] VERSION = {INTEGER, 1, 0};
+    /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 without parameters. */
+    private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
+    /** The OID of EC keys, 1.2.840.10045.2.1. In an algorithm identifier, the curve's OID follows it. */
+    private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
+
+    private PrivateKeyDer() {}
+
+    /**
+     * @param label the label of the PEM block
+     */
+    static PrivateKey read(String label, byte[] der) throws GeneralSecurityException {
+        return switch (label) {
+            case "PRIVATE KEY" -> pkcs8(der);
+            case "RSA PRIVATE KEY" -> pkcs8(encodeElement(SEQUENCE, VERSION, RSA, encodeElement(OCTETS, der)));
+            case "EC PRIVATE KEY" ->
+                pkcs8(encodeElement(
+                        SEQUENCE, VERSION, encodeElement(SEQUENCE, EC, curve(der)), encodeElement(OCTETS, der)));
+            default -> throw new InvalidKeySpecException("only RSA, EC and Ed25519 are supported");
+        };
+    }
+
+    private static PrivateKey pkcs8(byte[] der) throws GeneralSecurityException {
+        InvalidKeySpecException last = null;
+        for (String algorithm : ALGORITHMS) {
+            try {
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
+            } catch (InvalidKeySpecException e) {
+                last = e;
+            }
+        }
+        throw new InvalidKeySpecException("it is not an RSA, EC or Ed25519 key", last);
+    }
+
+    private static byte[] curve(byte[] sec1) throws InvalidKeySpecException {
+        ByteBuffer key = ByteBuffer.wrap(readContent(ByteBuffer.wrap(sec1), SEQUENCE));
+        readContent(key, INTEGER);
+        readContent(key, OCTETS);
+        return readContent(key, CURVE);
+    }
+
+    /** Returns the content of the next DER element, which must have this tag. */
+    private static byte[] readContent(ByteBuffer der, int tag) throws InvalidKeySpecException {
+        if (der.remaining() < 2 || (der.get() & 0xFF) != tag) {
+            throw new InvalidKeySpecException("it does not specify its curve");
+        }
+        int length = der.get() & 0xFF;
+        if (length > 0x80) {
+            int bytes = length - 0x80;
+            length = 0;
+            for (int i = 0; i < bytes && der.hasRemaining(); i++) {
+                length = (length << 8) | (der.get() & 0xFF);
+            }
+        }
+        if (length < 0 || length > der.remaining()) {
+            throw new InvalidKeySpecException("it is truncated");
+        }
+        byte[] content = new byte[length];
+        der.get(content);
+        return content;
+    }
+
+    private static byte[] encodeElement(int tag, byte[]... parts) {
+        int length = 0;
+        for (byte[] part : parts) {
+            length += part.length;
+        }
+        ByteBuffer der = ByteBuffer.allocate(length + 4).put((byte) tag);
+        if (length < 0x80) {
+            der.put((byte) length);
+        } else if (length < 0x100) {
+            der.put((byte) 0x81).put((byte) length);
+        } else {
+            der.put((byte) 0x82).putShort((short) length);
+        }
+        for (byte[] part : parts) {
+            der.put(part);
+        }
+        byte[] bytes = new byte[der.position()];
+        der.flip().get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,171 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.ParentChoice.Choice;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Selects which child of a full member this node should displace, that is, whose slot it should take. The choice minimizes the total
+ * {@link ParentCost} of the child's and this node's subtrees.
+ */
+final class Displacement {
+    /**
+     * The searching node, which would displace a child.
+     *
+     * @param openCost the cost of the best free slot found; {@link Long#MAX_VALUE} if there is none
+     * @param subtreeSize the number of members in the node's subtree, including itself
+     * @param freeSlots the slots that the node could give to the displaced child
+     */
+    record Searcher(Urgency urgency, long openCost, int subtreeSize, int freeSlots, Place place) {
+        boolean isMoving() {
+            return urgency == Urgency.MOVE;
+        }
+
+        boolean foundNoFreeSlot() {
+            return openCost == Long.MAX_VALUE;
+        }
+
+        /** Returns the cost of the best position that the node can have without displacing a child. */
+        long alternativeNanos(ParentCost cost) {
+            return isMoving() ? Math.min(openCost, place.costNanos(cost, subtreeSize)) : openCost;
+        }
+    }
+
+    /**
+     * One option for displacing a child.
+     *
+     * @param change the change in the total cost of both subtrees; negative for a gain, 0 if no displacement is worthwhile
+     * @param offers the child's new parent in an exchange; empty if the child moves below this node
+     */
+    private record Option(long change, Optional<NodeId> offers) {
+        static final Option NONE = new Option(0, Optional.empty());
+
+        Option orBetter(long otherChange, Optional<NodeId> otherOffers) {
+            return otherChange < change ? new Option(otherChange, otherOffers) : this;
+        }
+    }
+
+    private final AttachContext context;
+    private final CandidateTable table;
+    private final MoveMargin margin;
+    private final ParentCost cost;
+    private final Exchange exchange;
+
+    Displacement(AttachContext context, CandidateTable table, MoveMargin margin, ParentCost cost, Exchange exchange) {
+        this.context = context;
+        this.table = table;
+        this.margin = margin;
+        this.cost = cost;
+        this.exchange = exchange;
+    }
+
+    /**
+     * Returns the best displacement, if any is worthwhile.
+     *
+     * @param triedChildren the children that this node has already tried to displace
+     */
+    Optional<Choice> best(Searcher searcher, Map<NodeId, List<ChildHint>> redirects, Set<NodeId> triedChildren) {
+        Option bestOption = Option.NONE;
+        Optional<Choice> best = Optional.empty();
+        for (Map.Entry<NodeId, List<ChildHint>> redirect : redirects.entrySet()) {
+            CandidateTable.KnownPeer parent = table.get(redirect.getKey());
+            if (parent == null
+                    || !parent.isMeasured()
+                    || parent.position == null
+                    || !parent.position.attached()
+                    || !ParentChoice.hasAcceptableRoot(parent.position, searcher.place())) {
+                continue;
+            }
+            for (ChildHint hint : redirect.getValue()) {
+                if (hint.child().equals(context.id()) || triedChildren.contains(hint.child())) {
+                    continue;
+                }
+                Option option = bestOptionFor(searcher, parent, parent.position, hint);
+                if (option.change() < bestOption.change()) {
+                    bestOption = option;
+                    best = Optional.of(new Choice(parent.node, Optional.of(hint.child()), option.offers()));
+                }
+            }
+        }
+        return best;
+    }
+
+    private Option bestOptionFor(
+            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+        Option option = Option.NONE;
+        boolean hasSpareSlot = position.freeOrphanSlots() > 0;
+        boolean childIsAncestor = searcher.place().pathContains(hint.child());
+        // If the parent has a spare slot, this node can attach before the child moves. Otherwise the child must first
+        // move below this node, which would form a cycle if the child is an ancestor of this node.
+        boolean childCanMoveFirst = !childIsAncestor && (searcher.isMoving() || searcher.foundNoFreeSlot());
+        boolean childStaysNear = ParentCost.penaltyBetweenNanos(hint.site(), context.self.site())
+                <= ParentCost.penaltyBetweenNanos(hint.site(), position.site());
+        boolean mustDisplace = !searcher.isMoving() && searcher.foundNoFreeSlot();
+        if (searcher.freeSlots() > 0 && (hasSpareSlot || childCanMoveFirst) && (childStaysNear || mustDisplace)) {
+            option = option.orBetter(costChangeIfAdopted(searcher, parent, position, hint), Optional.empty());
+        }
+        if (cost.sitePenaltyNanos(position.site())
+                        + cost.sitePenaltyNanos(hint.site())
+                        + cost.sitePenaltyNanos(searcher.place().parentSite())
+                > 0) {
+            // The nodes are not all in one site, so an exchange could move the child out of its site.
+            return option;
+        }
+        Optional<NodeId> formerParent = Optional.ofNullable(searcher.place().parent());
+        if (searcher.isMoving() && !hasSpareSlot && !childIsAncestor && formerParent.isPresent()) {
+            option = option.orBetter(exchange.swapCostNanos(searcher, parent, position, hint), formerParent);
+        }
+        if (searcher.isMoving()
+                && !hasSpareSlot
+                && formerParent.equals(Optional.of(hint.child()))
+                && searcher.freeSlots() > 0) {
+            option = option.orBetter(
+                    exchange.parentSwapCostNanos(searcher, parent, position, hint), Optional.of(context.id()));
+        }
+        return option;
+    }
+
+    /** Whether displacing the child, without an exchange, would lower the total cost at the given round-trip time. */
+    boolean mightDisplace(Searcher searcher, CandidateTable.KnownPeer parent, ChildHint hint, long rttNanos) {
+        Position position = parent.position;
+        return position != null
+                && !hint.child().equals(context.id())
+                && costChangeIfAdopted(searcher, parent, position, hint, rttNanos) < 0;
+    }
+
+    /**
+     * Returns the change in the total cost of both subtrees if this node takes the child's position and becomes its
+     * parent, plus the {@link MoveMargin}; 0 if this node gains no more than that margin, or the child is unmeasured.
+     */
+    private long costChangeIfAdopted(
+            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+        CandidateTable.KnownPeer child = table.get(hint.child());
+        if (child == null || !child.isMeasured()) {
+            return 0;
+        }
+        if (searcher.foundNoFreeSlot() && hint.slots() == 0) {
+            // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
+            return Long.MIN_VALUE / 2;
+        }
+        return costChangeIfAdopted(searcher, parent, position, hint, child.rttNanos);
+    }
+
+    private long costChangeIfAdopted(
+            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint, long childRttNanos) {
+        long ownDelay = position.delayNanos() + parent.rttNanos / 2;
+        long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
+        long requiredSaving = margin.minSavingNanos(ownDelay);
+        if (saved <= requiredSaving) {
+            return 0;
+        }
+        long childDelayBefore = position.delayNanos() + hint.rttNanos() / 2;
+        long childDelayAfter = ownDelay + childRttNanos / 2;
+        long linkCostChange = cost.ofLinkNanos(childRttNanos) - cost.ofLinkNanos(hint.rttNanos());
+        return (requiredSaving - saved) * searcher.subtreeSize()
+                + (childDelayAfter - childDelayBefore) * hint.subtreeSize()
+                + linkCostChange;
+    }
+}

@@ -1,0 +1,269 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.Children.Child;
+import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.attach.ParentSearch.NewParent;
+import dev.banyan.tree.protocol.Effect;
+import dev.banyan.tree.protocol.Input;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.PlaceReason;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeEvent.Cause;
+import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.site.SiteMessage;
+import java.util.List;
+import java.util.Optional;
+
+/** Dispatches each {@link Input} of an {@link Attachment} to the component that handles it. */
+final class InputDispatcher implements Input.Visitor {
+    private final AttachParts parts;
+    private final AttachContext context;
+    private final PeerMessageHandler messages;
+    private boolean started;
+    private boolean timersUnchanged;
+
+    InputDispatcher(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.messages = new PeerMessageHandler(parts);
+    }
+
+    void handle(Input input) {
+        timersUnchanged = false;
+        input.accept(this);
+    }
+
+    /** Whether the last input is known to have left all timers unchanged, so that they need not be recomputed. */
+    boolean timersUnchanged() {
+        return timersUnchanged;
+    }
+
+    /** Whether the first list of contacts has arrived, which starts the state machine. */
+    boolean isStarted() {
+        return started;
+    }
+
+    @Override
+    public void contactsChanged(Input.ContactsChanged input) {
+        parts.rootDuty.contacts(input.oldestFirst());
+        if (!started) {
+            started = true;
+            boolean oldest =
+                    input.oldestFirst().isEmpty() || input.oldestFirst().get(0).equals(context.id());
+            if (oldest && context.id().isDialable()) {
+                parts.changes.becomeRoot(Cause.JOINED, PlaceReason.Basis.FOUNDED, Optional.empty());
+            } else {
+                parts.search.begin(Goal.persistent(Cause.JOINED, Urgency.JOIN), List.of());
+            }
+        }
+    }
+
+    @Override
+    public void received(Input.Received input) {
+        if (started && input.message() instanceof AttachMessage message) {
+            timersUnchanged = messages.handle(input.from(), message);
+        } else if (started && input.message() instanceof SiteMessage message) {
+            parts.sites.received(input.from(), message);
+        }
+    }
+
+    @Override
+    public void tick(Input.Tick input) {}
+
+    @Override
+    public void candidatesOffered(Input.CandidatesOffered input) {
+        parts.table.recordCandidates(input.nearestFirst());
+    }
+
+    @Override
+    public void linkOffered(Input.LinkOffered input) {
+        NodeId peer = input.peer();
+        boolean leaving = parts.departure.isLeaving();
+        if (leaving || parts.place.pathContains(peer)) {
+            context.addEffect(
+                    new Effect.RefuseLink(peer, leaving ? "leaving" : "the requester is an ancestor of this node"));
+            return;
+        }
+        if (input.request().isPresent()) {
+            answerHandshakeRequest(peer, input.request().get());
+            return;
+        }
+        Optional<Children.Reservation> redeemed = parts.children.redeem(peer, input.reservation());
+        if (redeemed.isEmpty()) {
+            context.addEffect(new Effect.RefuseLink(peer, "unknown reservation " + input.reservation() + "; retry"));
+            return;
+        }
+        context.addEffect(new Effect.AcceptLink(peer));
+        childAttached(peer, redeemed.get());
+    }
+
+    /**
+     * Accepts an attach request from a link handshake if a slot is free now. Otherwise refuses the link; the peer then
+     * repeats the request on the control channel to learn the reason.
+     */
+    private void answerHandshakeRequest(NodeId peer, TreeMessage asked) {
+        Optional<Children.Reservation> granted =
+                asked instanceof AttachMessage.AttachRequest request && PeerMessageHandler.isValid(peer, request)
+                        ? parts.admission.reserveForHandshake(peer, request)
+                        : Optional.empty();
+        if (granted.isEmpty()) {
+            context.addEffect(new Effect.RefuseLink(peer, "no child slot is free at the moment; retry"));
+            return;
+        }
+        long sequence = ((AttachMessage.AttachRequest) asked).sequence();
+        long number = granted.get().number();
+        Children.Reservation redeemed = parts.children.redeem(peer, number).orElseThrow();
+        context.addEffect(new Effect.AcceptLink(peer));
+        context.sendOnLink(
+                peer,
+                new AttachMessage.AttachAccepted(
+                        sequence, number, context.self.dataAddress(), parts.admission.position(redeemed.member())));
+        childAttached(peer, redeemed);
+    }
+
+    private void childAttached(NodeId peer, Children.Reservation reservation) {
+        context.publish(new TreeEvent.ChildAttached(peer));
+        parts.roster.apply(
+                peer,
+                new MembershipRecord(
+                        reservation.member(), reservation.attachNumber(), Optional.of(context.id()), false, false));
+        parts.idle.announceToNewChild(peer);
+        parts.rootDuty.greetChild(peer);
+        parts.sites.greetChild(peer);
+        parts.linkSurvey.markStale();
+        parts.failover.refresh();
+        parts.failover.sendPlanTo(peer);
+        Child displaced = reservation.displaces().map(parts.children::get).orElse(null);
+        if (displaced != null) {
+            parts.improvement.askToMove(displaced, peer);
+        }
+    }
+
+    @Override
+    public void linkOpened(Input.LinkOpened input) {
+        if (parts.search.tryAwaitAnswerOnLink(input.peer())) {
+            return;
+        }
+        Optional<NewParent> found = parts.search.onLinkOpened(input.peer());
+        if (found.isEmpty()) {
+            context.addEffect(new Effect.CloseLink(input.peer(), "no longer needed"));
+        } else {
+            parts.changes.attachedTo(found.get());
+        }
+    }
+
+    @Override
+    public void linkClosed(Input.LinkClosed input) {
+        NodeId peer = input.peer();
+        if (input.processGone()) {
+            parts.table.forget(peer);
+        }
+        boolean dialFailed = parts.search.isDialling(peer);
+        if (input.processGone() || dialFailed) {
+            parts.search.onLinkFailed(peer);
+        } else {
+            parts.search.onLinkClosed(peer);
+        }
+        if (parts.place.hasParent(peer)) {
+            parts.place.loseParent();
+            boolean reconnects = !input.processGone() && parts.reconnect.tryBegin(peer);
+            boolean rootLost = !reconnects && parts.place.hasRoot(peer);
+            parts.changes.orphaned(peer, Cause.PARENT_LOST, input.cause(), input.processGone());
+            if (rootLost) {
+                parts.claims.rootLost(input.processGone());
+            }
+        } else {
+            parts.changes.childGone(peer, input.cause(), input.processGone(), false);
+        }
+    }
+
+    @Override
+    public void linkSuspected(Input.LinkSuspected input) {
+        if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
+            parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
+            if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
+                // A successor must now probe the root. The heartbeat timeout normally triggers that, but an idle link
+                // becomes suspect before that timeout.
+                parts.claims.rootLost(false);
+            }
+        }
+        childSuspected(input.peer(), true);
+    }
+
+    @Override
+    public void linkRecovered(Input.LinkRecovered input) {
+        if (parts.place.hasParent(input.peer()) && parts.search.isPersistent() && !parts.search.isMoving()) {
+            parts.changes.parentRecovered("the link to the parent has recovered");
+        }
+        childSuspected(input.peer(), false);
+    }
+
+    /**
+     * Marks a child as unresponsive or recovered. It remains a child until its link closes or one of its own children
+     * asks for its slot. Streams and transfers decide for themselves how long to wait for the child.
+     */
+    private void childSuspected(NodeId peer, boolean suspected) {
+        Child child = parts.children.get(peer);
+        if (child != null) {
+            child.silent = suspected;
+            context.publish(new TreeEvent.ChildSuspected(peer, suspected));
+        }
+    }
+
+    @Override
+    public void rttMeasured(Input.RttMeasured input) {
+        if (input.rttNanos() <= 0) {
+            return;
+        }
+        Child child = parts.children.get(input.peer());
+        if (child != null) {
+            child.rttNanos = input.rttNanos();
+            child.leastRttNanos = Math.min(child.leastRttNanos, input.rttNanos());
+            parts.linkSurvey.markStale();
+        } else if (parts.place.hasParent(input.peer())) {
+            parts.place.setParentRtt(input.rttNanos());
+        }
+    }
+
+    @Override
+    public void movesHeld(Input.MovesHeld input) {
+        parts.improvement.suspendMoves(input.held());
+        parts.sites.setPaused(input.held());
+    }
+
+    @Override
+    public void leaveRequested(Input.LeaveRequested input) {
+        parts.departure.begin();
+        if (!started) {
+            parts.departure.end();
+        }
+    }
+
+    @Override
+    public void starved(Input.Starved input) {
+        parts.idle.setStarved(input.starved());
+    }
+
+    @Override
+    public void activity(Input.Activity input) {
+        parts.idle.recordLocalActivity(input);
+    }
+
+    @Override
+    public void idleChanged(Input.IdleChanged input) {}
+
+    @Override
+    public void siteLabelled(Input.SiteLabelled input) {
+        parts.sites.labelChanged(input.site());
+    }
+
+    @Override
+    public void introduced(Input.Introduced input) {
+        parts.treeSwitch.introduced(input.members());
+    }
+
+    @Override
+    public void natTested(Input.NatTested input) {
+        parts.reachability.natTested(input.publicAddress());
+    }
+}

@@ -1,0 +1,273 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.AttachMessage.Refusal;
+import dev.banyan.tree.attach.Children.Child;
+import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.protocol.Effect;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeEvent.Cause;
+import java.util.List;
+import java.util.Optional;
+
+/** Dispatches peer messages to the components of an {@link Attachment}, and ignores those that violate the protocol. */
+final class PeerMessageHandler implements AttachMessage.Visitor {
+    /** A longer ancestor path is treated as a cycle. Far above the expected depth of log(N). */
+    private static final int PATH_LIMIT = 128;
+
+    private static final int ASSIGNMENTS_MAX = 1024;
+
+    private final AttachParts parts;
+    private final AttachContext context;
+    private NodeId from;
+    private boolean timersUnchanged;
+
+    PeerMessageHandler(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.from = context.id();
+    }
+
+    /** Handles one message. Returns true if no timer needs to be recomputed, which happens only for probes and their replies. */
+    boolean handle(NodeId sender, AttachMessage message) {
+        from = sender;
+        timersUnchanged = false;
+        if (context.id().isEdge() && !sender.isEdge() && parts.place.isRoot() && !parts.roster.contains(sender)) {
+            parts.reachability.heardOfOtherTree(sender, sender);
+        }
+        boolean hadNoEffects = context.hasNoEffects();
+        message.accept(this);
+        return timersUnchanged && hadNoEffects;
+    }
+
+    @Override
+    public void probeRequest(AttachMessage.ProbeRequest message) {
+        context.send(from, parts.admission.replyToProbe(from, message));
+        timersUnchanged = true;
+    }
+
+    @Override
+    public void probeReply(AttachMessage.ProbeReply message) {
+        if (parts.linkSurvey.onReply(from, message)) {
+            return;
+        }
+        long searchWakeNanos = parts.search.nextWakeNanos();
+        long treeSwitchWakeNanos = parts.treeSwitch.nextWakeNanos();
+        parts.claims.probeAnswered(from);
+        parts.probes.onReply(from, message).ifPresent(peer -> {
+            message.localPeers().ifPresent(parts.search::onLocalPeers);
+            parts.search.onProbeAnswered(peer);
+        });
+        message.position().root().ifPresent(r -> parts.claims.heardOfRoot(r, from));
+        // Comparing two timers suffices: a call above that changes any other timer also emits an effect.
+        timersUnchanged = context.hasNoEffects()
+                && parts.search.nextWakeNanos() == searchWakeNanos
+                && parts.treeSwitch.nextWakeNanos() == treeSwitchWakeNanos;
+    }
+
+    @Override
+    public void attachRequest(AttachMessage.AttachRequest message) {
+        if (isValid(from, message)) {
+            parts.admission.answer(from, message);
+        }
+    }
+
+    static boolean isValid(NodeId from, AttachMessage.AttachRequest request) {
+        return request.subtreeSize() >= 1
+                && request.rttNanos() >= 0
+                && request.child().id().equals(from);
+    }
+
+    @Override
+    public void attachAccepted(AttachMessage.AttachAccepted message) {
+        parts.search.onAccepted(from, message).ifPresent(parts.changes::attachedTo);
+    }
+
+    @Override
+    public void attachRedirected(AttachMessage.AttachRedirected message) {
+        parts.search.onRedirected(from, message);
+    }
+
+    @Override
+    public void attachRefused(AttachMessage.AttachRefused message) {
+        if (message.refusal() == Refusal.BETTER_ROOT) {
+            message.position().root().ifPresent(r -> parts.claims.heardOfRoot(r, from));
+        }
+        boolean lapsed = parts.search.isHandoverTimeout(from, message);
+        parts.search.onRefused(from, message);
+        if (lapsed) {
+            parts.reachability.handoverTimedOut();
+        }
+    }
+
+    @Override
+    public void attachCancelled(AttachMessage.AttachCancelled message) {
+        parts.children.cancel(from, message.reservation());
+    }
+
+    @Override
+    public void rootProbe(AttachMessage.RootProbe message) {
+        Member known = parts.place.root();
+        if (known != null && parts.place.isAttached() && !known.id().equals(context.id())) {
+            context.send(from, new AttachMessage.RootReply(known));
+        }
+        parts.claims.heardOfRoot(message.root(), from);
+        if (parts.place.isRoot()
+                && context.self.rank().isBetterThan(message.root().rank())) {
+            parts.rootDuty.askForRoot(from);
+        }
+    }
+
+    @Override
+    public void rootReply(AttachMessage.RootReply message) {
+        parts.claims.heardOfRoot(message.root(), from);
+    }
+
+    @Override
+    public void abdicated(AttachMessage.Abdicated message) {
+        parts.claims.rootAbdicated(from);
+    }
+
+    @Override
+    public void rootHeartbeat(AttachMessage.RootHeartbeat message) {
+        boolean wasAttached = parts.place.isAttached();
+        if (parts.place.hasParent(from) && parts.place.recordBeacon(message)) {
+            if (parts.search.hasCause(Cause.BEACON_LOST) && !parts.search.isMoving() && parts.place.isAttached()) {
+                parts.changes.parentRecovered("the root heartbeat has resumed");
+            }
+            parts.idle.forwardHeartbeat(
+                    new AttachMessage.RootHeartbeat(message.number(), parts.place.delayNanos(), message.heldNanos()),
+                    !wasAttached);
+        }
+    }
+
+    @Override
+    public void ancestorPath(AttachMessage.AncestorPath message) {
+        if (!parts.place.hasParent(from)) {
+            return;
+        }
+        if (message.path().contains(context.id()) || message.path().size() > PATH_LIMIT) {
+            NodeId parent = from;
+            context.addEffect(new Effect.CloseLink(parent, "cycle"));
+            parts.place.loseParent();
+            parts.changes.orphaned(parent, Cause.CYCLE, "cycle: this node is an ancestor of its parent", false);
+            return;
+        }
+        Optional<NodeId> before = Optional.ofNullable(parts.place.root()).map(Member::id);
+        parts.place.setAncestorPath(message);
+        if (!before.equals(Optional.of(message.root().id()))) {
+            context.publish(new TreeEvent.RootChanged(message.root().id()));
+        }
+        parts.rootDuty.passOnAncestorPath();
+        if (context.self.rank().isBetterThan(message.root().rank())) {
+            parts.claims.heardOfRoot(message.root(), from);
+        }
+    }
+
+    @Override
+    public void adrift(AttachMessage.Adrift message) {
+        if (parts.place.hasParent(from) && message.searchingNanos() >= 0) {
+            parts.place.recordAncestorSearch(message.searchingNanos());
+            Member root = parts.place.root();
+            boolean rootLost = root != null && root.id().equals(message.lost());
+            parts.changes.forwardAdrift(message, rootLost);
+            if (rootLost) {
+                parts.claims.rootLost(message.gone());
+            }
+        }
+    }
+
+    @Override
+    public void report(AttachMessage.Report message) {
+        Child child = parts.children.get(from);
+        if (child == null) {
+            return;
+        }
+        child.coordinate = message.coordinate();
+        child.reportedSize = Math.max(0, message.subtreeSize().orElse(0));
+        child.freeSlots = Math.max(0, Math.min(message.freeSlots(), child.member.slots()));
+        for (MembershipRecord memberRecord : message.memberRecords()) {
+            if (memberRecord.member().id().equals(from)) {
+                child.attachNumber = Math.max(child.attachNumber, memberRecord.attachNumber());
+                child.member =
+                        memberRecord.member().site().map(child.member::withSite).orElse(child.member);
+                child.member = memberRecord
+                        .member()
+                        .connectivity()
+                        .map(child.member::withConnectivity)
+                        .orElse(child.member);
+            }
+        }
+        parts.roster.apply(from, message.memberRecords());
+        parts.failover.refresh();
+    }
+
+    @Override
+    public void failoverPlan(AttachMessage.FailoverPlan message) {
+        if (parts.place.hasParent(from) && message.assignments().size() <= ASSIGNMENTS_MAX) {
+            parts.failover.received(message.assignments());
+        }
+    }
+
+    @Override
+    public void moveRequested(AttachMessage.MoveRequested message) {
+        if (mayFollowAdviceOf(from) && !parts.roster.contains(message.target())) {
+            parts.search.begin(Goal.advised(Cause.DISPLACED, Urgency.ORPHAN), List.of(message.target()));
+        }
+    }
+
+    @Override
+    public void vacateRequested(AttachMessage.VacateRequested message) {
+        if (mayFollowAdviceOf(from)) {
+            parts.improvement.promised(message.promised());
+            parts.search.begin(Goal.once(Cause.EXCHANGED, Urgency.ORPHAN), List.of());
+        }
+    }
+
+    private boolean mayFollowAdviceOf(NodeId node) {
+        return parts.place.hasParent(node) && !parts.search.isPersistent() && !parts.departure.isLeaving();
+    }
+
+    @Override
+    public void leaving(AttachMessage.Leaving message) {
+        if (parts.place.hasParent(from) && !parts.departure.isLeaving()) {
+            parts.changes.parentLeaves();
+        }
+    }
+
+    @Override
+    public void detached(AttachMessage.Detached message) {
+        boolean left = message.leaving();
+        parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
+    }
+
+    @Override
+    public void pace(AttachMessage.Pace message) {
+        if (parts.place.hasParent(from)) {
+            parts.idle.paceAnnounced(message);
+        }
+    }
+
+    @Override
+    public void reportAgain(AttachMessage.ReportAgain message) {
+        if (!parts.place.hasParent(from)) {
+            return;
+        }
+        if (message.knownSize() <= parts.roster.sizeWithSelf()) {
+            parts.reports.reportAll();
+        } else if (!parts.search.isActive()) {
+            // The parent counts too many members. After a new attach number, the ancestors expect a report of the whole
+            // subtree, and evict the members that this report omits.
+            parts.place.advanceAttachNumber();
+        }
+    }
+
+    @Override
+    public void active(AttachMessage.Active message) {
+        Child child = parts.children.get(from);
+        if (child != null) {
+            parts.idle.childReportedActivity(child, message);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.banyan.tree.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the invariants of a simulation, reports violations, and maintains the trace hash. */
+final class InvariantChecker {
+    private static final int EVENT_TEXT_MAX = 300;
+
+    private final long seed;
+    private final SimView view;
+    private final List<SimInvariant> invariants = new ArrayList<>();
+    private String rerunCommand;
+    private long traceHash;
+    private Object currentEvent = "nothing yet";
+
+    InvariantChecker(long seed, SimView view) {
+        this.seed = seed;
+        this.view = view;
+        this.rerunCommand = "the same scenario with seed " + seed;
+    }
+
+    void add(SimInvariant invariant) {
+        invariants.add(invariant);
+    }
+
+    void setRerunCommand(String command) {
+        rerunCommand = command;
+    }
+
+    long traceHash() {
+        return traceHash;
+    }
+
+    /** Records the event that a process is about to handle, and adds it to the trace hash. */
+    void begin(long nowNanos, int node, SimEvent event) {
+        currentEvent = event;
+        addToTrace(nowNanos, node, event.accept(TraceHash.CODES));
+    }
+
+    /** Records the action of the test scenario that is about to run, so that a violation can name it. */
+    void begin(Object action) {
+        currentEvent = action;
+    }
+
+    void addToTrace(long nowNanos, int node, int code) {
+        traceHash = TraceHash.mix(traceHash ^ nowNanos, node, code);
+    }
+
+    void check(int node) {
+        for (int i = 0; i < invariants.size(); i++) {
+            Optional<String> broken = invariants.get(i).violation(view, node);
+            if (broken.isPresent()) {
+                throw violation(node, broken.get(), null);
+            }
+        }
+    }
+
+    SimViolation violation(int node, String what, @Nullable Throwable cause) {
+        String event = String.valueOf(currentEvent);
+        String shown = event.length() > EVENT_TEXT_MAX ? event.substring(0, EVENT_TEXT_MAX) + "..." : event;
+        return new SimViolation(what, seed, view.nowNanos(), node, shown, rerunCommand, cause);
+    }
+}
