@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.FreePorts;
@@ -210,6 +211,10 @@ class HubMirrorTest {
     void keepsAFileThatWasCachedUnderItsValidator() throws Exception {
         startNode(false);
         getByUrl(hub);
+        // A client gets its last byte when the content is verified, which precedes the commit to the cache.
+        await().untilAsserted(() -> assertThat(directory.resolve("a"))
+                .isDirectoryRecursivelyContaining(file -> file.toFile().length() == 100_000
+                        && !file.getFileName().toString().startsWith(".")));
         node.close();
         startNode(true);
 
