@@ -426,7 +426,7 @@ public final class FileSender implements ReleaseSender {
             TransferKind kind,
             RecipientSet recipients,
             SendOptions options) {
-        requireNotEmpty(fileName, source, directoryOf(kind), options);
+        requireNotEmpty(fileName, source, kind.directoryHeader(), options);
         FileMetadata announced = kind.isDirectory() ? FileMetadata.UNKNOWN : withSecretMode(source, metadata);
         TransferHeader header = header(fileName, source, announced, kind, recipients, options);
 
@@ -569,10 +569,6 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    private static Optional<DirectoryHeader> directoryOf(TransferKind kind) {
-        return kind instanceof TransferKind.Directory directory ? Optional.of(directory.directory()) : Optional.empty();
-    }
-
     private TransferHeader header(
             String fileName,
             SourceContent source,
@@ -597,7 +593,7 @@ public final class FileSender implements ReleaseSender {
                     source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
                     id, wiring.self(), fileName, source.sizeBytes(), metadata, chunk, stripes, recipients, kind);
-            return options.rehearsal() ? new TransferKind.DryRun(directoryOf(kind)).headerFor(header) : header;
+            return options.rehearsal() ? new TransferKind.DryRun(kind.directoryHeader()).headerFor(header) : header;
         } catch (IllegalArgumentException e) {
             throw abandon(source, "cannot send " + source.path() + ": " + e.getMessage(), e);
         }

@@ -58,11 +58,13 @@ public sealed interface TransferKind {
         return false;
     }
 
-    /**
-     * Whether this kind is a {@link Directory}. False for a {@link DryRun}, even if it is the dry run of a directory.
-     */
+    /** Returns the header of a {@link Directory}. Empty for a {@link DryRun}, even if it is the dry run of a directory. */
+    default Optional<DirectoryHeader> directoryHeader() {
+        return Optional.empty();
+    }
+
     default boolean isDirectory() {
-        return false;
+        return directoryHeader().isPresent();
     }
 
     /** Whether recipients switch to an earlier version, and receive no new content. */
@@ -194,8 +196,8 @@ public sealed interface TransferKind {
         DirectoryHeader directory();
 
         @Override
-        default boolean isDirectory() {
-            return true;
+        default Optional<DirectoryHeader> directoryHeader() {
+            return Optional.of(directory());
         }
 
         /** The key includes the version, because the same offset can belong to different files in different versions. */
