@@ -44,10 +44,6 @@ final class DemoNode {
         return directory;
     }
 
-    boolean killed() {
-        return killed;
-    }
-
     boolean alive() {
         return !killed;
     }

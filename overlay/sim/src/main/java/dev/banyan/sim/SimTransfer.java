@@ -73,8 +73,6 @@ public final class SimTransfer implements SimLinks.Owner {
     private final BitSet inFile = new BitSet();
     private long lastHandle;
     private int lastNumber;
-    private long longestStallNanos;
-    private long lastChunkNanos = -1;
     private long finishedNanos = -1;
     /** At the source, the number of leading chunks that it has downloaded or read from a pipe so far. */
     private int availableChunks;
@@ -162,11 +160,6 @@ public final class SimTransfer implements SimLinks.Owner {
     /** The chunks that this node has verified; for a node that relays the file without storing it, the chunks in memory. */
     public Bitmap verifiedChunks() {
         return inspection.verifiedChunks();
-    }
-
-    /** The longest time between two received chunks, in nanoseconds; 0 before the second chunk. */
-    public long longestStallNanos() {
-        return longestStallNanos;
     }
 
     /** The virtual time at which the file was committed under its final name; -1 until then. */
@@ -309,10 +302,6 @@ public final class SimTransfer implements SimLinks.Owner {
         } else if (message instanceof SimWire.Page page) {
             execute(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
         } else if (message instanceof SimWire.Chunk chunk) {
-            if (lastChunkNanos >= 0) {
-                longestStallNanos = Math.max(longestStallNanos, shell.now() - lastChunkNanos);
-            }
-            lastChunkNanos = shell.now();
             transfers.chunkReceived(bulk.peer, chunk.bytes());
             chunkByHandle.put(++lastHandle, chunk);
             execute(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));

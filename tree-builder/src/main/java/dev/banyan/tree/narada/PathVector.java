@@ -47,16 +47,6 @@ final class PathVector {
         return costs[position] != MeshMessage.NO_ROUTE;
     }
 
-    /** Whether the route to the member at {@code position} has {@code through} as an intermediate hop. */
-    boolean passesThrough(int position, KnownMember through) {
-        for (int hop : hops[position]) {
-            if (members[hop] == through) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Whether {@code first} is the next hop, possibly the destination itself, of the route at {@code position}. */
     boolean hasNextHop(int position, KnownMember first) {
         int[] path = hops[position];

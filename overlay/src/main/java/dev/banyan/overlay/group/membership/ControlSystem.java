@@ -41,11 +41,6 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
         return spawned.toCompletableFuture().join();
     }
 
-    /** Does not block. */
-    public void spawnAnonymous(Behavior<?> behavior) {
-        system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
-    }
-
     /**
      * Returns a reference to the actor at a path, or to the dead letters if the path is malformed.
      *

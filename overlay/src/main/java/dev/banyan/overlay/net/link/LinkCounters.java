@@ -21,14 +21,10 @@ public final class LinkCounters {
 
     private final Map<LinkReason, LongAdder> ends = new EnumMap<>(LinkReason.class);
     private final LongAdder accepted = new LongAdder();
-    private final LongAdder dialled = new LongAdder();
     private final LongAdder opened = new LongAdder();
     private final LongAdder bytesReceived = new LongAdder();
     private final LongAdder treeBytesSent = new LongAdder();
     private final LongAdder bulkBytesSent = new LongAdder();
-    private final LongAdder framesReceived = new LongAdder();
-    private final LongAdder framesSent = new LongAdder();
-    private final LongAdder framesDropped = new LongAdder();
     private final LongAdder ignored = new LongAdder();
     private final AtomicInteger sockets = new AtomicInteger();
     private final AtomicInteger peakSockets = new AtomicInteger();
@@ -133,11 +129,6 @@ public final class LinkCounters {
         return accepted.sum();
     }
 
-    /** Outgoing connection attempts. */
-    public long dials() {
-        return dialled.sum();
-    }
-
     /** The number of links that were established, both outgoing and incoming. */
     public long linksOpened() {
         return opened.sum();
@@ -156,21 +147,6 @@ public final class LinkCounters {
     /** Frame bytes, including headers, that the kernel accepted on bulk links. */
     public long bulkBytesSent() {
         return bulkBytesSent.sum();
-    }
-
-    /** Frames handed to listeners. */
-    public long framesReceived() {
-        return framesReceived.sum();
-    }
-
-    /** Frames of higher layers that were accepted for sending. */
-    public long framesSent() {
-        return framesSent.sum();
-    }
-
-    /** Frames that {@link Link#send} dropped, because the link had ended or would have exceeded its hard limit. */
-    public long framesDropped() {
-        return framesDropped.sum();
     }
 
     /** Received messages that were ignored because this release does not know their type. */
@@ -200,10 +176,6 @@ public final class LinkCounters {
         accepted.increment();
     }
 
-    void countDial() {
-        dialled.increment();
-    }
-
     void countOpened() {
         opened.increment();
     }
@@ -212,24 +184,12 @@ public final class LinkCounters {
         bytesReceived.add(bytes);
     }
 
-    void countFrameReceived() {
-        framesReceived.increment();
-    }
-
-    void countFrameSent() {
-        framesSent.increment();
-    }
-
     void countBytesSent(boolean bulk, long bytes) {
         (bulk ? bulkBytesSent : treeBytesSent).add(bytes);
     }
 
     void countIgnored() {
         ignored.increment();
-    }
-
-    void countFrameDropped() {
-        framesDropped.increment();
     }
 
     private LongAdder adder(LinkReason reason) {

@@ -394,7 +394,6 @@ public final class LinkService implements AutoCloseable {
      * @param peer the expected peer; the dial fails if another node or another incarnation responds
      */
     public void dial(InetSocketAddress address, NodeId peer, String group, LinkKind kind, LinkListener listener) {
-        runtime.counters.countDial();
         EventLoop loop = listener.loop().orElseGet(this::nextFileLoop);
         NodeId self = runtime.selfIn(group);
         Hello hello = new Hello(

@@ -358,17 +358,14 @@ final class OpenLink implements Link, Stage {
      */
     private boolean tryReserveUnsent(long bytes) {
         if (ended) {
-            runtime.counters.countFrameDropped();
             return false;
         }
         long total = unsent.addAndGet(bytes);
         if (total > hardLimitBytes) {
             unsent.addAndGet(-bytes);
-            runtime.counters.countFrameDropped();
             fail(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
             return false;
         }
-        runtime.counters.countFrameSent();
         if (total >= roomBytes()) {
             owesDrained = true;
         }
@@ -476,7 +473,6 @@ final class OpenLink implements Link, Stage {
     private void drop(List<ByteBuf> payload, long bytes) {
         payload.forEach(ByteBuf::release);
         unsent.addAndGet(-bytes);
-        runtime.counters.countFrameDropped();
     }
 
     private void onWritten(long bytes, boolean sent) {
@@ -542,10 +538,7 @@ final class OpenLink implements Link, Stage {
                 }
             }
             case FrameTypes.SIDE -> passToSide(frame);
-            default -> {
-                runtime.counters.countFrameReceived();
-                runCallback(() -> listener.received(this, frame));
-            }
+            default -> runCallback(() -> listener.received(this, frame));
         }
         if (liveness.suspect() && !ended) {
             checkLiveness();
