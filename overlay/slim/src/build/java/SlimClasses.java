@@ -73,8 +73,9 @@ public final class SlimClasses {
                     if (name.endsWith(".class")) {
                         classes.put(name, content);
                     } else {
-                        writeResource(output, name, content);
-                        used.addAll(classesNamedIn(new String(content, StandardCharsets.UTF_8)));
+                        String text = new String(content, StandardCharsets.UTF_8);
+                        writeResource(output, name, name.endsWith(".conf") ? withoutComments(text) : content);
+                        used.addAll(classesNamedIn(text));
                     }
                 }
             }
@@ -90,11 +91,17 @@ public final class SlimClasses {
             String name = used.remove();
             byte[] original = classes.remove(name);
             if (original != null) {
-                byte[] content = API.matcher(name).matches() ? original : compact(original);
+                byte[] content =
+                        sortConstants(API.matcher(name).matches() ? withoutLocalVariables(original) : strip(original));
                 Files.write(create(output, name), content);
                 used.addAll(classesNamedIn(String.join(" ", strings(content))));
             }
         }
+    }
+
+    /** Keeps the line numbers, which error messages cite. */
+    private static byte[] withoutComments(String settings) {
+        return settings.replaceAll("(?m)^ *#.*", "").getBytes(StandardCharsets.UTF_8);
     }
 
     private static List<String> classesNamedIn(String text) {
@@ -142,16 +149,39 @@ public final class SlimClasses {
         return strings;
     }
 
-    /** Strips a class and sorts its constant pool, because similar neighbours compress better. */
-    private static byte[] compact(byte[] original) throws IOException {
-        ClassWriter unsorted = new ClassWriter(0);
-        boolean bound = strings(original).stream().anyMatch(BOUND.asPredicate());
-        new ClassReader(original).accept(new Stripper(bound, unsorted), 0);
-        byte[] stripped = unsorted.toByteArray();
+    /** The classes of the API keep their line numbers, parameter names and annotations. */
+    private static byte[] withoutLocalVariables(byte[] original) {
+        ClassWriter stripped = new ClassWriter(0);
+        ClassVisitor stripper = new ClassVisitor(Opcodes.ASM9, stripped) {
+            @Override
+            public MethodVisitor visitMethod(
+                    int access, String name, String descriptor, String signature, String[] exceptions) {
+                return new MethodVisitor(api, super.visitMethod(access, name, descriptor, signature, exceptions)) {
+                    @Override
+                    public void visitLocalVariable(
+                            String variable, String type, String generic, Label start, Label end, int index) {}
+                };
+            }
+        };
+        new ClassReader(original).accept(stripper, 0);
+        return stripped.toByteArray();
+    }
 
+    private static byte[] strip(byte[] original) throws IOException {
+        ClassWriter stripped = new ClassWriter(0);
+        boolean bound = strings(original).stream().anyMatch(BOUND.asPredicate());
+        new ClassReader(original).accept(new Stripper(bound, stripped), 0);
+        return stripped.toByteArray();
+    }
+
+    /** Sorts the constant pool of a class, because similar neighbours compress better. */
+    private static byte[] sortConstants(byte[] type) throws IOException {
         ClassWriter sorted = new ClassWriter(0);
-        strings(stripped).forEach(sorted::newUTF8);
-        Collection<Member> members = members(stripped);
+        // Class names and descriptors come first, and then the other strings.
+        strings(type).stream()
+                .sorted(Comparator.comparing(text -> !text.contains("/")))
+                .forEach(sorted::newUTF8);
+        Collection<Member> members = members(type);
         members.forEach(member -> sorted.newClass(member.owner()));
         members.forEach(member -> sorted.newNameType(member.name(), member.descriptor()));
         for (Member member : members) {
@@ -162,7 +192,7 @@ public final class SlimClasses {
                         member.owner(), member.name(), member.descriptor(), member.tag() == INTERFACE_METHOD_TAG);
             }
         }
-        new ClassReader(stripped).accept(sorted, 0);
+        new ClassReader(type).accept(sorted, 0);
         return sorted.toByteArray();
     }
 
