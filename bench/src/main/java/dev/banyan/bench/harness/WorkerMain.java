@@ -8,6 +8,8 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -41,6 +43,7 @@ public final class WorkerMain {
             }
         });
         try {
+            initializeCodecs();
             Object target = ((Worker.Factory<?>) Wire.decode(requests.take())).create();
             while (true) {
                 responses.println(respond(target, requests.take()));
@@ -52,6 +55,12 @@ public final class WorkerMain {
             // The threads of the measured system must not keep the process alive.
             Runtime.getRuntime().halt(1);
         }
+    }
+
+    /** The first use of Java serialization and of Jackson takes CPU time, which must not be measured as the target's. */
+    private static void initializeCodecs() throws IOException, ClassNotFoundException {
+        List<Object> sample = List.of(Path.of("."), Jvm.plain());
+        Wire.decode(respond(sample, Wire.encode((Worker.Query<Object, Object>) unused -> sample)));
     }
 
     @SuppressWarnings("unchecked") // Worker accepts only queries for the type of its target
