@@ -22,9 +22,8 @@
   Profiles that activate themselves:
     checks         Dependency checks and the last three modules, unless the build is quick
     quick          The launcher's build: only the jars (-Dbanyan.quick=DIRECTORY)
-    format         The formatter and compiler warnings as errors, on JDK 17
+    format         The formatter and compiler warnings as errors, on JDK 25
     many-seeds     The optimizing compiler, for long simulations (-Dbanyan.seeds=N)
-    newer-jvm      Flags for JDK 24 and later
     linux-locale   A UTF-8 locale for the tests
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
@@ -82,23 +81,25 @@
     <!-- A module's name on the module path. It is the one that Java derives from the jar's file name, and which programs require. -->
     <banyan.module>banyan.parent</banyan.module>
     <banyan.root>${maven.multiModuleProjectDirectory}</banyan.root>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <pekko.version>1.7.0</pekko.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The version that applications may supply, as Spring Boot 3.5 does. Links are tested with it too. -->
     <older-netty.version>4.1.135.Final</older-netty.version>
-    <jackson.version>2.21.6</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The bundled copy runs on the application's Jackson, so it is of the oldest supported line. -->
     <jackson-cbor.version>2.18.13</jackson-cbor.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.13.8</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- Flags that only newer JVMs know; set by the profile "newer-jvm". -->
+    <!-- Pekko and Netty use Unsafe and native libraries, about which the JVM would warn. -->
+    <banyan.jvm.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</banyan.jvm.access>
+    <!-- Further options for the test JVMs. -->
     <banyan.jvm.args />
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
     <!-- Most test JVMs end before the optimizing compiler pays off, and call most methods too rarely to compile them at all. -->
@@ -146,7 +147,7 @@
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
-        <version>1.68.0</version>
+        <version>1.69.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -160,7 +161,7 @@
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.14.4</version>
+        <version>5.14.5</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -226,7 +227,7 @@
       <dependency>
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
-        <version>1.4.9</version>
+        <version>1.4.10</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -251,29 +252,27 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.38</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
-        <version>3.53.4.0</version>
+        <version>3.55.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-28</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
-        <version>5.6.5</version>
-        <exclusions>
-          <!-- Pekko supplies the current version. -->
-          <exclusion>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-          </exclusion>
-        </exclusions>
+        <version>5.7</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>2.0.20</version>
       </dependency>
       <!-- Micrometer's Prometheus registry writes with it as well. -->
       <dependency>
@@ -306,13 +305,13 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.10</version>
+        <version>10.11.2</version>
       </dependency>
       <!-- What the console's page uses in the browser. -->
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>d3-hierarchy</artifactId>
-        <version>3.1.2</version>
+        <version>3.1.3</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
@@ -322,7 +321,7 @@
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-chrome-driver</artifactId>
-        <version>4.53.0</version>
+        <version>4.55.0</version>
         <exclusions>
           <!-- AssertJ has another version, which does. -->
           <exclusion>
@@ -344,12 +343,12 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
-        <version>1.5.0</version>
+        <version>1.5.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -438,12 +437,12 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -466,7 +465,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -556,7 +555,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
@@ -565,7 +564,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -575,7 +574,7 @@
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <newVersion>
               <file>
@@ -618,13 +617,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <!-- 1.8.0 fails on Maven 3.8. -->
-          <version>1.7.3</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
-          <version>9.2.0</version>
+          <version>10.1.1</version>
         </plugin>
         <!-- The SBOM of the packages. It aggregates the modules, because the bundled libraries are no dependencies of overlay/dist. -->
         <plugin>
@@ -653,7 +651,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -672,7 +670,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- With the default metaspace size, class loading causes several full collections in each JVM. -->
-          <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC -XX:MetaspaceSize=256m ${banyan.jvm.args}</argLine>
+          <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC -XX:MetaspaceSize=256m ${banyan.jvm.access} ${banyan.jvm.args}</argLine>
           <excludedGroups>${banyan.excluded.tests}</excludedGroups>
           <forkCount>${banyan.test.forks}</forkCount>
           <!-- Tests provoke warnings on purpose. Their output is in target/surefire-reports. -->
@@ -779,10 +777,10 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requirePluginVersions />
                     <dependencyConvergence />
@@ -835,11 +833,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- Checks that run only on JDK 17: the formatter depends on javac's internals, and newer compilers add warnings of their own. -->
+    <!-- Checks that run only on JDK 25: the formatter depends on javac's internals, and newer compilers add warnings of their own. -->
     <profile>
       <id>format</id>
       <activation>
-        <jdk>[17,18)</jdk>
+        <jdk>[25,26)</jdk>
         <property>
           <name>!banyan.quick</name>
         </property>
@@ -863,16 +861,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Pekko and Netty use what these JVMs warn about; older JVMs do not know the flags. -->
-    <profile>
-      <id>newer-jvm</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <banyan.jvm.args>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</banyan.jvm.args>
-      </properties>
     </profile>
     <!-- Without a locale, as in a container, Java accepts only ASCII in file names. The launcher sets the same one. -->
     <profile>

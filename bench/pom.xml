@@ -68,7 +68,7 @@
           <dependency>
             <groupId>org.agrona</groupId>
             <artifactId>agrona</artifactId>
-            <version>1.23.1</version>
+            <version>2.7.2</version>
           </dependency>
         </dependencies>
       </dependencyManagement>
@@ -76,17 +76,24 @@
         <dependency>
           <groupId>org.jgroups</groupId>
           <artifactId>jgroups</artifactId>
-          <version>5.4.5.Final</version>
+          <version>5.5.9.Final</version>
         </dependency>
         <dependency>
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
-          <version>1.45.0</version>
+          <version>1.54.4</version>
         </dependency>
         <dependency>
           <groupId>io.nats</groupId>
           <artifactId>jnats</artifactId>
-          <version>2.26.4</version>
+          <version>2.27.0</version>
+          <exclusions>
+            <!-- Only NKey authentication needs it, and it has the same classes as the server's Bouncy Castle. -->
+            <exclusion>
+              <groupId>org.bouncycastle</groupId>
+              <artifactId>bcprov-lts8on</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
       </dependencies>
       <build>
@@ -94,7 +101,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>peers</id>

@@ -10,7 +10,7 @@
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-core</artifactId>
-      <version>0.27.3</version>
+      <version>0.28.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -14,7 +14,7 @@
   <properties>
     <banyan.module>banyan.spring.boot.starter</banyan.module>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <banyan.test.logging>${project.basedir}/../src/test/logging</banyan.test.logging>
   </properties>
 
@@ -70,7 +70,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.4</version>
+      <version>2.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -2,7 +2,6 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import static dev.banyan.overlay.base.BufferPools.ALIGNMENT;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import dev.banyan.overlay.base.BufferPools;
 import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.overlay.base.platform.ProcFiles;
@@ -15,6 +14,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,11 +44,13 @@ public final class DirectFile implements Closeable {
     /** The maximum bytes per system call. This size plus the padding for alignment still fits a pooled buffer. */
     private static final int PIECE_BYTES = 2 << 20;
 
-    private static final Set<OpenOption> OPTIONS = Set.<OpenOption>of(
-            StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, ExtendedOpenOption.DIRECT);
+    /** The option that bypasses the page cache, {@code O_DIRECT}. */
+    private static final OpenOption DIRECT = directOption();
 
-    private static final Set<OpenOption> READ_OPTIONS =
-            Set.<OpenOption>of(StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+    private static final Set<OpenOption> OPTIONS =
+            Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, DIRECT);
+
+    private static final Set<OpenOption> READ_OPTIONS = Set.of(StandardOpenOption.READ, DIRECT);
 
     /** Content up to this size may always pass through the page cache. */
     private static final long ALWAYS_CACHEABLE_BYTES = 1L << 30;
@@ -230,6 +232,16 @@ public final class DirectFile implements Closeable {
     public void close() throws IOException {
         if (direct != null) {
             direct.close();
+        }
+    }
+
+    /** Uses reflection, because the compiler's warning about the JDK's extended options cannot be suppressed. */
+    private static OpenOption directOption() {
+        try {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return (OpenOption) Objects.requireNonNull(options.getField("DIRECT").get(null));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot use direct I/O without the module jdk.unsupported", e);
         }
     }
 }

@@ -42,6 +42,7 @@ import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.impl.routing.DefaultRoutePlanner;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
@@ -141,28 +142,23 @@ final class ApacheTransport implements HttpTransport {
                         HostnameVerificationPolicy.CLIENT,
                         new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
-        PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
-                new DefaultHttpClientConnectionOperator(
-                        proxy -> CURRENT_EXCHANGE.get().socksSocket().orElseGet(sockets),
-                        null,
-                        new RouteAddressResolver(),
-                        scheme -> "https".equals(scheme) ? tls : null),
-                PoolConcurrencyPolicy.STRICT,
-                PoolReusePolicy.LIFO,
-                TimeValue.NEG_ONE_MILLISECOND,
-                ManagedHttpClientConnectionFactory.builder()
+        return PoolingHttpClientConnectionManagerBuilder.create()
+                .setDetachedSocketFactory(_ -> CURRENT_EXCHANGE.get().socksSocket().orElseGet(sockets))
+                .setDnsResolver(new RouteAddressResolver())
+                .setTlsSocketStrategy(tls)
+                // Parallel attempts would connect on other threads, which have no current exchange.
+                .setHappyEyeballsEnabled(false)
+                .setConnectionFactory(ManagedHttpClientConnectionFactory.builder()
                         .http1Config(Http1Config.custom()
                                 .setMaxLineLength(HEADER_LINE_BYTES_MAX)
                                 .setMaxHeaderCount(HEADER_COUNT_MAX)
                                 .build())
-                        .build());
-        pool.setMaxTotal(CONNECTIONS_MAX);
-        pool.setDefaultMaxPerRoute(CONNECTIONS_MAX);
-        pool.setDefaultConnectionConfig(
-                ConnectionConfig.custom().setConnectTimeout(CONNECT_TIMEOUT).build());
-        pool.setDefaultTlsConfig(
-                TlsConfig.custom().setHandshakeTimeout(HANDSHAKE_TIMEOUT).build());
-        return pool;
+                        .build())
+                .setMaxConnTotal(CONNECTIONS_MAX)
+                .setMaxConnPerRoute(CONNECTIONS_MAX)
+                .setDefaultConnectionConfig(ConnectionConfig.custom().setConnectTimeout(CONNECT_TIMEOUT).build())
+                .setDefaultTlsConfig(TlsConfig.custom().setHandshakeTimeout(HANDSHAKE_TIMEOUT).build())
+                .build();
     }
 
     @Override

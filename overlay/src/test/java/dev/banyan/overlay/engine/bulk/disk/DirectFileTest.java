@@ -3,7 +3,6 @@ package dev.banyan.overlay.engine.bulk.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -66,7 +65,7 @@ class DirectFileTest {
     /** Opens a channel that enforces the alignment of direct I/O on any file system, and fails after some bytes. */
     private FileOpener directUpTo(long bytesMax) {
         return (path, options, attributes) -> {
-            assertThat(options.contains(ExtendedOpenOption.DIRECT)).isTrue();
+            assertThat(options.stream().map(Object::toString)).contains("DIRECT");
             return new ForwardingChannel(FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 @Override
                 public int write(ByteBuffer source, long position) throws IOException {
