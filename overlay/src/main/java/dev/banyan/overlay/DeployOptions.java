@@ -354,7 +354,7 @@ public final class DeployOptions {
         Map<DeployHook, List<String>> all = new EnumMap<>(DeployHook.class);
         commands.forEach((hook, command) -> {
             if (command.isEmpty()
-                    || command.get(0).isBlank()
+                    || command.getFirst().isBlank()
                     || command.stream().anyMatch(word -> word.contains("\0"))) {
                 throw new IllegalArgumentException(
                         "the hook " + hook.key() + " must begin with a program, and contain no NUL character");

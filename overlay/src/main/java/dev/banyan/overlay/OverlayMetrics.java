@@ -78,7 +78,7 @@ public final class OverlayMetrics implements MeterBinder {
         registrations.add(new Registration(registry, new HashMap<>()));
         refreshedNanos = System.nanoTime() - SNAPSHOT_TTL.toNanos();
         refresh(BIND_TIMEOUT);
-        node.ended().whenComplete((done, failure) -> removeAllMeters());
+        node.ended().whenComplete((_, _) -> removeAllMeters());
     }
 
     private double value(Key key) {
@@ -94,7 +94,7 @@ public final class OverlayMetrics implements MeterBinder {
                 return;
             }
             snapshotApplied = node.metrics().thenAccept(this::applySnapshot).toCompletableFuture();
-            lastRefresh = snapshotApplied.whenComplete((done, failure) -> refreshedNanos = System.nanoTime());
+            lastRefresh = snapshotApplied.whenComplete((_, _) -> refreshedNanos = System.nanoTime());
         }
         try {
             snapshotApplied.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

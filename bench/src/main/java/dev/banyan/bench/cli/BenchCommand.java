@@ -134,13 +134,12 @@ final class BenchCommand implements Runnable {
 
     private <O extends BenchOptions, R> CommandSpec add(
             CommandSpec parent, Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
-        return new BenchmarkCommand<>(
-                        console, type, (options, watcher, commandLine) -> measure.apply(options, watcher), reporter)
+        return new BenchmarkCommand<>(console, type, (options, watcher, _) -> measure.apply(options, watcher), reporter)
                 .addTo(parent);
     }
 
     private static <O, R> Reporter<O, R> textReporter(Function<R, List<String>> lines) {
-        return (options, report, output) -> output.print(report, lines);
+        return (_, report, output) -> output.print(report, lines);
     }
 
     private static void reportNetworks(NetworksOptions options, NetworksReport report, ReportOutput output) {

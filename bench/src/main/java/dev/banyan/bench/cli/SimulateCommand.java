@@ -249,7 +249,7 @@ final class SimulateCommand implements Runnable {
                     throw output.usageError(
                             "--sites and " + option.longestName() + " cannot be combined; omit one of them");
                 });
-        return output.validated(() -> new SiteSimulation(layout, plans().get(0)));
+        return output.validated(() -> new SiteSimulation(layout, plans().getFirst()));
     }
 
     private void requireCompatibleOptions() {
@@ -271,12 +271,12 @@ final class SimulateCommand implements Runnable {
         if (csv) {
             FlatMetrics.csv(figures).forEach(console::print);
         } else if (output.json()) {
-            console.printJson(sweep == null ? figures.get(0) : Map.of("runs", figures));
+            console.printJson(sweep == null ? figures.getFirst() : Map.of("runs", figures));
             figures.stream()
                     .filter(f -> f.meanDelayToCompactTree() == null)
                     .forEach(f -> console.note("Compact Tree " + SimulationText.delayComparison(f)));
         } else if (sweep == null) {
-            SimulationText.lines(figures.get(0)).forEach(console::print);
+            SimulationText.lines(figures.getFirst()).forEach(console::print);
         } else {
             SimulationText.table(figures).forEach(console::print);
         }

@@ -104,7 +104,7 @@ public final class Demo {
         CompletableFuture<String> sha256 = CompletableFuture.supplyAsync(() -> digestOf(file));
         List<Location> locations = Location.choose(CityTable.builtIn(), options.nodes(), options.seed());
         TreeHistory history = new TreeHistory(locations, screen);
-        printIntroduction(file, fileBytes, locations.get(0));
+        printIntroduction(file, fileBytes, locations.getFirst());
         DemoSettings nodeSettings = new DemoSettings(settings, locations, options);
         List<DemoNode> nodes = fleet.start(
                 locations,
@@ -145,7 +145,7 @@ public final class Demo {
         node.group()
                 .events()
                 .runForeach(event -> history.addEvent(node.name(), event), materializer)
-                .exceptionally(error -> {
+                .exceptionally(_ -> {
                     history.streamFailed(node.name());
                     return Done.getInstance();
                 });

@@ -67,7 +67,7 @@ final class DemoTransfer {
         stretches = ObservedTree.of(nodes, waits.deadline()).stretches();
         history.startCounting();
         long startNanos = System.nanoTime();
-        Transfer transfer = nodes.get(0).group().send(file);
+        Transfer transfer = nodes.getFirst().group().send(file);
         ExecutorService killing =
                 Executors.newFixedThreadPool(nodes.size(), new DefaultThreadFactory("demo-kill", true));
         long endNanos;

@@ -60,7 +60,7 @@ final class Fleet implements AutoCloseable {
             Screen screen,
             Consumer<DemoNode> joined) {
         Map<Location, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
-        Location sourceLocation = locations.get(0);
+        Location sourceLocation = locations.getFirst();
         CompletableFuture<Overlay> sourceStart = startAsync(settings.ofSource(sourceLocation));
         awaitAll(Map.of(sourceLocation, sourceStart), "start", "not started", waits);
         Overlay source = sourceStart.join();

@@ -26,7 +26,7 @@ final class ObservedTree {
 
     /** @param snapshots by node name, without the nodes that did not answer */
     ObservedTree(List<DemoNode> living, Map<String, TreeSnapshot> snapshots) {
-        this.source = living.get(0).name();
+        this.source = living.getFirst().name();
         living.forEach(node -> nodes.put(node.name(), node));
         this.snapshots.putAll(snapshots);
     }
@@ -127,8 +127,7 @@ final class ObservedTree {
         for (int i = 1; i < path.size(); i++) {
             along += path.get(i - 1).location().delayNanos(path.get(i).location());
         }
-        long direct =
-                path.get(0).location().delayNanos(path.get(path.size() - 1).location());
+        long direct = path.getFirst().location().delayNanos(path.getLast().location());
         return (double) along / direct;
     }
 }

@@ -63,7 +63,8 @@ final class Verdict {
                     .map(TransferStatus::fileName)
                     .orElse(file.getFileName().toString());
             copies.put(
-                    node.name(), node == nodes.get(0) ? file : node.directory().resolve(name));
+                    node.name(),
+                    node == nodes.getFirst() ? file : node.directory().resolve(name));
         }
         return copies;
     }
@@ -78,10 +79,10 @@ final class Verdict {
     private DemoReport report(DemoTransfer.Outcome delivery, List<DemoNode> survivors, int verified, long fileBytes) {
         long sentBytes = delivery.result()
                 .map(TransferResult::bytesSent)
-                .or(() -> nodes.get(0).statusOf(delivery.transfer()).map(TransferStatus::bytesSent))
+                .or(() -> nodes.getFirst().statusOf(delivery.transfer()).map(TransferStatus::bytesSent))
                 .orElse(0L);
         Duration stall = survivors.stream()
-                .filter(node -> node != nodes.get(0))
+                .filter(node -> node != nodes.getFirst())
                 .flatMap(node -> node.statusOf(delivery.transfer()).stream())
                 .map(TransferStatus::longestStall)
                 .max(Duration::compareTo)

@@ -34,7 +34,7 @@ record AppBuild(Path jar, OciImage image) {
     private static final Duration BUILD_INTERVAL = Duration.parse("P1DT1H1M2S");
 
     Path layer() {
-        return image.layers().get(0);
+        return image.layers().getFirst();
     }
 
     /** Writes the build with this number (1 is the first) into a new subdirectory of {@code parent}. */

@@ -96,7 +96,7 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     final Worker<H> source() {
-        return hosts.get(0);
+        return hosts.getFirst();
     }
 
     final List<Worker<H>> receivers() {

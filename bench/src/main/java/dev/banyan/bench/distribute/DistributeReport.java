@@ -116,7 +116,7 @@ public record DistributeReport(
                     Summary.round(
                             bySite.stream().mapToDouble(Double::doubleValue).sum(), DIGITS),
                     Summary.round(Collections.max(bySite.subList(1, bySite.size())), DIGITS),
-                    Summary.round(bySite.get(0), DIGITS),
+                    Summary.round(bySite.getFirst(), DIGITS),
                     options.sites() - 1,
                     options.remoteMembers());
         }

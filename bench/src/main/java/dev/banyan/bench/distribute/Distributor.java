@@ -35,7 +35,7 @@ interface Distributor {
                     copies.add(crew.hosts
                             .get(host)
                             .submit(recipient -> recipient.awaitFile(name))
-                            .thenApply(reading -> copy));
+                            .thenApply(_ -> copy));
                 }
                 return startNanos;
             }

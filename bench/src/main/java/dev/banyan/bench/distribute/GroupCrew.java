@@ -71,7 +71,7 @@ class GroupCrew extends Crew<GroupHost> {
                 List::isEmpty,
                 missing -> "the tree is incomplete after " + TREE_TIMEOUT.toSeconds() + " s: the root does not list "
                         + missing.stream().map(StandaloneGroup::nodeName).toList() + "; "
-                        + StandaloneGroup.nodeName(missing.get(0)) + " reports " + tree(missing.get(0)));
+                        + StandaloneGroup.nodeName(missing.getFirst()) + " reports " + tree(missing.getFirst()));
     }
 
     private List<Integer> missingHosts() {
@@ -154,7 +154,7 @@ class GroupCrew extends Crew<GroupHost> {
                 POLL_INTERVAL,
                 () -> worker.call(host -> host.progress(name)),
                 GroupHost.Progress::complete,
-                last -> worker.name() + " did not receive " + name + " after its restart");
+                _ -> worker.name() + " did not receive " + name + " after its restart");
         return (double) progress.receivedBytes() / Math.max(1, progress.lackingBytes());
     }
 }

@@ -35,7 +35,7 @@ final class GroupHost implements Crew.Recipient {
                 .onReceived(file ->
                         arrival(String.valueOf(file.path().getFileName())).complete(System.nanoTime()))
                 .ended()
-                .whenComplete((ended, error) ->
+                .whenComplete((_, error) ->
                         System.err.println("the listener of received files ended: " + (error == null ? "" : error)));
     }
 
@@ -67,6 +67,6 @@ final class GroupHost implements Crew.Recipient {
     }
 
     private CompletableFuture<Long> arrival(String name) {
-        return arrivals.computeIfAbsent(name, absent -> new CompletableFuture<>());
+        return arrivals.computeIfAbsent(name, _ -> new CompletableFuture<>());
     }
 }

@@ -178,7 +178,8 @@ public final class NetworksChart {
             case "asymmetric" -> new Caption("Slow uplinks", fast + "; recipients upload at " + slow);
             case "slow-member" -> new Caption("One slow recipient", fast + "; one has " + slow + ", not timed");
             case "becomes-slow" -> {
-                long later = NetworkShape.becomesSlow().changes().get(0).rates().uplinkBitsPerSecond();
+                long later =
+                        NetworkShape.becomesSlow().changes().getFirst().rates().uplinkBitsPerSecond();
                 yield new Caption("One recipient slows down", fast + "; one drops to " + mega(later) + ", not timed");
             }
             case "long-lossy" -> {

@@ -27,7 +27,7 @@ final class PipeCrew extends Crew<SocketCopy> {
                     directory(i).resolve(file.getFileName()),
                     file.toFile().length(),
                     contestant == Contestant.HASHING_CHAIN);
-            InetSocketAddress next = contestant == Contestant.STAR || targets.isEmpty() ? null : targets.remove(0);
+            InetSocketAddress next = contestant == Contestant.STAR || targets.isEmpty() ? null : targets.removeFirst();
             targets.add(0, hosts.get(i).call(host -> host.listen(address, copy, next)));
         }
         return source().call(host -> host.send(file, targets, false));

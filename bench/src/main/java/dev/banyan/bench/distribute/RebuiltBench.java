@@ -60,7 +60,7 @@ public final class RebuiltBench {
     public static RebuiltReport run(RebuiltOptions options, Watcher watcher) {
         watcher.progress(0, options.runs() * options.contestants().size(), "generating two builds");
         try (HostNetwork links = options.rate()
-                        .map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO))
+                        .map(rate -> new HostNetwork(linkCount(options), _ -> rate, Duration.ZERO))
                         .orElse(null);
                 Harness inputs = new Harness()) {
             return new RebuiltBench(options, links, inputs.scratch()).measureAll(watcher);
@@ -89,7 +89,7 @@ public final class RebuiltBench {
                     case PULL -> measurePull(harness);
                     case RSYNC -> measureRsync(harness);
                 };
-                runs.computeIfAbsent(method, absent -> new ArrayList<>()).add(run);
+                runs.computeIfAbsent(method, _ -> new ArrayList<>()).add(run);
             }
         }
         List<Row> rows = new ArrayList<>();

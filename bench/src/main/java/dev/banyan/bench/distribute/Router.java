@@ -82,7 +82,7 @@ final class Router {
                 if (forwardBatch(channel)) {
                     LockSupport.parkNanos(TICK_NANOS);
                 } else {
-                    selector.select(key -> {});
+                    selector.select(_ -> {});
                 }
             }
         });

@@ -41,7 +41,7 @@ final class StandaloneGroup implements Distributor {
 
     /** Starts nodes with the default ports and settings, which requires a network namespace for each node. */
     StandaloneGroup(List<Installation> installations, BenchHosts network, Harness harness) {
-        this(installations, network, harness, Ports.DEFAULT, host -> Map.of());
+        this(installations, network, harness, Ports.DEFAULT, _ -> Map.of());
     }
 
     /**
@@ -69,7 +69,7 @@ final class StandaloneGroup implements Distributor {
             settings.putAll(moreSettings.apply(host));
             nodes.add(harness.startNode(launcher.configure(settings)));
         }
-        nodes.get(0)
+        nodes.getFirst()
                 .process()
                 .await(
                         "did not list all members",
@@ -103,13 +103,13 @@ final class StandaloneGroup implements Distributor {
                 return 0;
             }
         }
-        return nodes.get(0).treeSize();
+        return nodes.getFirst().treeSize();
     }
 
     @Override
     public long send(Path file) {
         fileName = String.valueOf(file.getFileName());
-        return send(nodes.get(0), file);
+        return send(nodes.getFirst(), file);
     }
 
     /** Starts a transfer through the admin API, and returns the {@link System#nanoTime} of the request. */
@@ -147,7 +147,7 @@ final class StandaloneGroup implements Distributor {
     /** Runs a command of Banyan against the source's node, and returns what it prints for {@code --json}. */
     JsonNode runOnSource(String... arguments) {
         String printed =
-                Shell.run(Crew.TRANSFER_TIMEOUT, nodes.get(0).launcher().command(List.of(arguments), "--json"));
+                Shell.run(Crew.TRANSFER_TIMEOUT, nodes.getFirst().launcher().command(List.of(arguments), "--json"));
         // Skip the informational messages that are mixed with the JSON line.
         return JsonTrees.parse(
                 printed.lines().filter(line -> line.startsWith("{")).findFirst().orElse(printed));

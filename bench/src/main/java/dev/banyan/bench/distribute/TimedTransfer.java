@@ -83,7 +83,7 @@ final class TimedTransfer {
                 seconds,
                 !isComplete(),
                 NetworksReport.round(seconds / shape.lowerBoundSeconds()),
-                hosts.get(0).sentCopies(),
+                hosts.getFirst().sentCopies(),
                 distributor.duplicateShare().map(NetworksReport::round).orElse(null),
                 hosts,
                 NetworksReport.round(cpuBusyShare),

@@ -27,7 +27,7 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
         double start = fleet.now();
         Path deployed = directory.directory("deployed");
         fleet.runOnSource("deploy", source -> source.node.deploy(deployed, OPTIONS));
-        double end = fleet.await("the rollout", snapshot -> {
+        double end = fleet.await("the rollout", _ -> {
             DeploymentReport report = report();
             if (report.finished() && !report.succeeded()) {
                 throw new BenchException("the rollout " + report.reason());

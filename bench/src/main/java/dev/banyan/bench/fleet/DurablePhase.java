@@ -63,7 +63,7 @@ final class DurablePhase {
     /** Waits until all nodes know the nodes that store the topic. A durable subscription needs one, and the tree can form earlier. */
     private void awaitStores() {
         List<String> stores = layout.stores();
-        fleet.await("all nodes to know the stores", snapshot -> {
+        fleet.await("all nodes to know the stores", _ -> {
             List<String> lacking =
                     fleet.askAll("cores", member -> member.node.names().containsAll(stores)).entrySet().stream()
                             .filter(node -> !node.getValue())
@@ -104,7 +104,7 @@ final class DurablePhase {
 
     private double awaitMessages(
             String goal, List<String> nodes, ToIntFunction<FleetMember.Progress> count, int wanted) {
-        return fleet.await(goal, snapshot -> {
+        return fleet.await(goal, _ -> {
             Map<String, FleetMember.Progress> progress = progress();
             List<String> behind = new ArrayList<>();
             for (String node : nodes) {

@@ -146,7 +146,7 @@ final class FeaturePhases {
         double start = fleet.now();
         String writer = fleet.layout().source();
         fleet.runOnSource("put", source -> source.node.putState(value));
-        double end = fleet.await("the " + value + " value", snapshot -> {
+        double end = fleet.await("the " + value + " value", _ -> {
             List<String> current = fleet.askAll("values", member -> member.node.stateOf(writer)).entrySet().stream()
                     .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)

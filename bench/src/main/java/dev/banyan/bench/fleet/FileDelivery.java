@@ -49,8 +49,8 @@ final class FileDelivery {
     /** Waits until all running recipients have the file, and returns the time at which that was first seen. */
     double awaitCopies() {
         int recipients = fleet.recipients().size();
-        double seenAt = fleet.await(
-                "the file", snapshot -> Snapshot.shortfall(recipients, "have it", "missing", nodesWithoutFile()));
+        double seenAt =
+                fleet.await("the file", _ -> Snapshot.shortfall(recipients, "have it", "missing", nodesWithoutFile()));
         arrivedAt = Math.min(arrivedAt, seenAt);
         return arrivedAt;
     }
@@ -64,7 +64,7 @@ final class FileDelivery {
     void verify(Findings findings, boolean afterFault) {
         List<String> recipients = fleet.recipients();
         String seconds = findings.putSeconds("fileSeconds", awaitCopies() - startedAt);
-        fleet.await("the result at the source", snapshot -> {
+        fleet.await("the result at the source", _ -> {
             NodeHandle.Sending sending = sendStatus();
             return sending.done()
                     ? Optional.empty()

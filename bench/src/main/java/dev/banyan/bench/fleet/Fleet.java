@@ -107,7 +107,7 @@ final class Fleet {
         for (Layout.Jvm jvm : jvms) {
             if (!running.contains(jvm)) {
                 List<String> nodes = jvm.nodes();
-                String range = nodes.size() == 1 ? nodes.get(0) : nodes.get(0) + " to " + nodes.get(nodes.size() - 1);
+                String range = nodes.size() == 1 ? nodes.getFirst() : nodes.getFirst() + " to " + nodes.getLast();
                 started.add(range + " (pid " + processes.start(jvm) + ")");
             }
         }
@@ -228,7 +228,7 @@ final class Fleet {
     /** Waits until the source lists exactly the running nodes as members. */
     void awaitMemberList() {
         List<String> nodes = nodes();
-        await("the member list", snapshot -> {
+        await("the member list", _ -> {
             List<String> listed = askSource("names", source -> source.node.names());
             String difference = Snapshot.difference(nodes, listed);
             return difference.isEmpty()

@@ -50,7 +50,7 @@ final class FleetMember {
     /** Requests the node's tree position, unless a request is pending: requests must not pile up at an overloaded node. */
     CompletableFuture<?> refreshPosition() {
         if (position.isDone()) {
-            position = node.position().exceptionally(failure -> NodeHandle.Position.UNKNOWN);
+            position = node.position().exceptionally(_ -> NodeHandle.Position.UNKNOWN);
         }
         return position;
     }
@@ -84,7 +84,7 @@ final class FleetMember {
         ticksPublished.completeAsync(
                 () -> {
                     int[] count = {0};
-                    IntStream numbers = IntStream.iterate(1, number -> !stopping, number -> {
+                    IntStream numbers = IntStream.iterate(1, _ -> !stopping, number -> {
                         Pause.of(TICK_INTERVAL);
                         count[0] = number;
                         return number + 1;

@@ -56,8 +56,8 @@ record Layout(List<Jvm> jvms) {
         int count = (nodes.size() + perJvm - 1) / perJvm;
         for (int i = 0; i < count; i++) {
             List<String> share = nodes.subList(i * nodes.size() / count, (i + 1) * nodes.size() / count);
-            int side = kind == Kind.SEEDS || jvms.get(jvms.size() - 1).side() == 1 ? 0 : 1;
-            jvms.add(new Jvm(perJvm == 1 ? share.get(0) : "jvm-" + (jvms.size() + 1), kind, side, share));
+            int side = kind == Kind.SEEDS || jvms.getLast().side() == 1 ? 0 : 1;
+            jvms.add(new Jvm(perJvm == 1 ? share.getFirst() : "jvm-" + (jvms.size() + 1), kind, side, share));
         }
     }
 
@@ -82,17 +82,17 @@ record Layout(List<Jvm> jvms) {
 
     /** Returns the JVM of the {@link #source}. */
     Jvm sourceJvm() {
-        return jvms.get(jvms.size() - 1);
+        return jvms.getLast();
     }
 
     /** Returns the node that sends, publishes and lists the members. Only the phase {@code restart} kills it. */
     String source() {
-        return sourceJvm().nodes().get(sourceJvm().nodes().size() - 1);
+        return sourceJvm().nodes().getLast();
     }
 
     /** Returns the node that is made the root, so that the root is killed with the quarter. */
     String preferredRoot() {
-        return of(Kind.QUARTER).get(0).nodes().get(0);
+        return of(Kind.QUARTER).getFirst().nodes().getFirst();
     }
 
     static List<String> nodesOf(Collection<Jvm> jvms) {

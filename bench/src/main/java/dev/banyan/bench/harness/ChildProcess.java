@@ -150,7 +150,7 @@ public final class ChildProcess implements AutoCloseable {
                         interval,
                         check,
                         Optional::isPresent,
-                        none -> name + " " + problem + " within " + timeout.toSeconds() + " s" + logExcerpt())
+                        _ -> name + " " + problem + " within " + timeout.toSeconds() + " s" + logExcerpt())
                 .orElseThrow();
     }
 

@@ -119,8 +119,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
         Subscription subscription = topic().listen(options, listener);
         subscription
                 .ended()
-                .whenComplete(
-                        (ended, error) -> System.err.println("subscription ended: " + (error == null ? "" : error)));
+                .whenComplete((_, error) -> System.err.println("subscription ended: " + (error == null ? "" : error)));
         Await.result(subscription.ready(), "subscribing");
     }
 

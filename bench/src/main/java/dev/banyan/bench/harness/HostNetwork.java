@@ -64,7 +64,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
      * @throws BenchException if the privileges or programs are missing
      */
     public HostNetwork(int count) {
-        this(count, host -> List.of(), host -> List.of(), "root and ip");
+        this(count, _ -> List.of(), _ -> List.of(), "root and ip");
     }
 
     private HostNetwork(

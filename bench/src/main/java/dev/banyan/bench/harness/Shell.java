@@ -48,7 +48,7 @@ public final class Shell {
             }
             return printed;
         } catch (IOException e) {
-            throw new BenchException("cannot run " + command.get(0) + ": " + e.getMessage(), e);
+            throw new BenchException("cannot run " + command.getFirst() + ": " + e.getMessage(), e);
         } catch (InterruptedException e) {
             throw BenchException.interrupted(e);
         }

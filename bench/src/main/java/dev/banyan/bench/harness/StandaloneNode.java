@@ -204,7 +204,7 @@ public final class StandaloneNode implements NodeHandle {
                             }
                         },
                         copies == 0 ? Map.of() : Map.of("ack", "stored", "copies", Integer.toString(copies)),
-                        receipt -> {});
+                        _ -> {});
     }
 
     @Override
@@ -223,7 +223,7 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        DeploymentReport unused = client().deployments()
+        var _ = client().deployments()
                 .prepareDeployment(directory, FLEET_NAME, options)
                 .start()
                 .get();

@@ -99,7 +99,7 @@ public final class Worker<T> {
 
     /** Returns the worker's wall-clock, CPU and compilation times, by sending an empty request. */
     public Reading<Boolean> reading() {
-        return measure(target -> true, TIMEOUT);
+        return measure(_ -> true, TIMEOUT);
     }
 
     public <R> R call(Query<? super T, R> query) {

@@ -60,7 +60,7 @@ public final class WorkerMain {
     /** The first use of Java serialization and of Jackson takes CPU time, which must not be measured as the target's. */
     private static void initializeCodecs() throws IOException, ClassNotFoundException {
         List<Object> sample = List.of(Path.of("."), Jvm.plain());
-        Wire.decode(respond(sample, Wire.encode((Worker.Query<Object, Object>) unused -> sample)));
+        Wire.decode(respond(sample, Wire.encode((Worker.Query<Object, Object>) _ -> sample)));
     }
 
     @SuppressWarnings("unchecked") // Worker accepts only queries for the type of its target

@@ -83,7 +83,7 @@ public final class FigureTable<T> {
 
     private FigureTable<T> add(String heading, Columns.Align align, List<String> values) {
         alignments.add(align);
-        cells.get(0).add(heading);
+        cells.getFirst().add(heading);
         for (int row = 0; row < values.size(); row++) {
             cells.get(row + 1).add(values.get(row));
         }

@@ -46,7 +46,7 @@ final class Convergence {
         if (samples.isEmpty()) {
             return null;
         }
-        double delayMax = samples.get(samples.size() - 1).meanDelayNanos() / CONVERGED_QUALITY;
+        double delayMax = samples.getLast().meanDelayNanos() / CONVERGED_QUALITY;
         double joinsEnd = plan.joinNanos() / 1e9;
         double since = joinsEnd;
         for (Sample sample : samples) {
@@ -55,6 +55,6 @@ final class Convergence {
                 since = sample.second() + intervalSeconds;
             }
         }
-        return since > samples.get(samples.size() - 1).second() ? null : Rounded.of(since - joinsEnd);
+        return since > samples.getLast().second() ? null : Rounded.of(since - joinsEnd);
     }
 }

@@ -155,7 +155,7 @@ final class Faults {
         if (windows.isEmpty() || done.isEmpty()) {
             return null;
         }
-        long lastEnd = windows.get(windows.size() - 1).toNanos();
+        long lastEnd = windows.getLast().toNanos();
         Percentiles recovery = Rounded.percentilesOrZero(recoveries.millis());
         return new FaultMetrics(
                 failedCount,

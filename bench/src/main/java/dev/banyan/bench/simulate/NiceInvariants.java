@@ -26,7 +26,7 @@ final class NiceInvariants {
         found.clear();
         findLeaders();
         clusters.forEach((node, rosters) -> rosters.forEach(roster -> checkAgreement(node, roster)));
-        leadersByLayer.forEach((layer, leaders) -> leaders.forEach((leader, roster) -> checkCluster(leader, roster)));
+        leadersByLayer.forEach((_, leaders) -> leaders.forEach((leader, roster) -> checkCluster(leader, roster)));
         if (!leadersByLayer.isEmpty() && leadersByLayer.lastEntry().getValue().size() > 1) {
             found.add("the top layer has more than one cluster");
         }
@@ -42,7 +42,7 @@ final class NiceInvariants {
             for (ClusterRoster roster : rosters) {
                 if (roster.leader().equals(node)) {
                     leadersByLayer
-                            .computeIfAbsent(roster.layer(), l -> new TreeMap<>())
+                            .computeIfAbsent(roster.layer(), _ -> new TreeMap<>())
                             .put(node, roster);
                 } else if (roster.layer() != rosters.size() - 1) {
                     found.add(node + " does not lead its cluster of layer " + roster.layer() + " below its top");

@@ -27,9 +27,9 @@ final class Recoveries {
             orphanedNanos.remove(parent.id());
             for (NodeId child : parent.attachment().children()) {
                 group.node(child)
-                        .filter(node -> !group.simulation().isFrozen(SimNames.index(child)))
+                        .filter(_ -> !group.simulation().isFrozen(SimNames.index(child)))
                         .filter(node -> isParent(node, parent.id()))
-                        .ifPresent(node -> orphanedNanos.putIfAbsent(
+                        .ifPresent(_ -> orphanedNanos.putIfAbsent(
                                 child, group.simulation().nowNanos()));
             }
         });

@@ -161,7 +161,7 @@ final class ClassArchiveWarmup {
         await(atRoot.awaitMembers(2, Duration.ofSeconds(TIMEOUT_SECONDS)));
         Group atLeaf = await(leaf.join("line"));
         await(atLeaf.topic("news", TopicCodec.text())
-                .listen(SubscribeOptions.latest(), delivery -> {})
+                .listen(SubscribeOptions.latest(), _ -> {})
                 .ready());
         Publisher<String> publisher = atRoot.topic("news", TopicCodec.text())
                 .publisher(PublisherOptions.defaults(), AckRequirement.members(1));

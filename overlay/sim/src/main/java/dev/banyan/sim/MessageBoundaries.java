@@ -19,7 +19,7 @@ final class MessageBoundaries {
 
     /** Appends a message, and returns the position of its end. */
     StreamPosition add(StreamId stream, int bytes) {
-        EndOffsets ends = streams.computeIfAbsent(stream, s -> new EndOffsets());
+        EndOffsets ends = streams.computeIfAbsent(stream, _ -> new EndOffsets());
         if (ends.count == ends.ends.length) {
             ends.ends = Arrays.copyOf(ends.ends, 2 * ends.count);
         }

@@ -55,7 +55,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         changes =
                 changes.stream().sorted(Comparator.comparing(RateChange::after)).toList();
         require(hosts.stream().anyMatch(Host::awaited), "at least one recipient must be awaited");
-        require(!hosts.get(0).awaited(), "the source cannot be awaited");
+        require(!hosts.getFirst().awaited(), "the source cannot be awaited");
         require(loss >= 0 && loss < 1, "loss must be from 0 to below 1, was " + loss);
         require(fileBytes > 0, "the file size must be positive, was " + fileBytes);
         for (RateChange change : changes) {

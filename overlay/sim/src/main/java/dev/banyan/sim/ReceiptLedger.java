@@ -52,7 +52,7 @@ final class ReceiptLedger {
     }
 
     void subscribed(int index, String key) {
-        subscribed.computeIfAbsent(index, node -> new TreeSet<>()).add(key);
+        subscribed.computeIfAbsent(index, _ -> new TreeSet<>()).add(key);
     }
 
     private long subscriberCount(String topic) {
@@ -134,7 +134,7 @@ final class ReceiptLedger {
                     + expectation.membersByRoot().keySet());
         }
         for (NodeId member : awaited.orElse(List.of())) {
-            group.node(member).filter(node -> !departed.contains(member)).ifPresent(node -> {
+            group.node(member).filter(_ -> !departed.contains(member)).ifPresent(node -> {
                 StreamStatus status = node.live().inspection().status(receipt.stream());
                 boolean wants = node.isReadyFor(receipt.stream().topic());
                 boolean has = status == null

@@ -186,7 +186,7 @@ final class RootHeartbeatWave {
         }
         addCountedRate(carrier, node, -countedRates.getOrDefault(node.index(), 0.0));
         group.simulation().rescheduleWake(node.index());
-        node.forEachTreePeer((peer, index) -> {
+        node.forEachTreePeer((_, index) -> {
             SimNode child = group.nodeAt(index);
             if (child != null && child.followsHeartbeatsVia(node)) {
                 detachSubtree(child);

@@ -70,7 +70,7 @@ public final class SimFetches {
 
     /** Returns the mutable set of the chunks that the node has, to which the receiving {@link SimTransfer} adds. */
     BitSet chunksOf(String key) {
-        return chunksByKey.computeIfAbsent(key, content -> new BitSet());
+        return chunksByKey.computeIfAbsent(key, _ -> new BitSet());
     }
 
     void lookUp(String key) {

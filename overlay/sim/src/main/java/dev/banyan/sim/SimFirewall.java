@@ -52,7 +52,7 @@ final class SimFirewall {
     /** Whether a datagram from the given node arrives. If it needs a mail link that this node opened, it keeps that link alive. */
     boolean admitDatagram(long nowNanos, int from) {
         return acceptsDial(from)
-                || lastUsedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
+                || lastUsedNanos.computeIfPresent(from, (_, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
                         != null;
     }
 }

@@ -81,8 +81,8 @@ public final class SimGroup {
 
     private SimValues valueWatcher = SimValues.IGNORED;
     private SimTraffic trafficWatcher = SimTraffic.IGNORED;
-    private IntFunction<Site> siteByIndex = index -> Site.NONE;
-    private IntPredicate metered = index -> false;
+    private IntFunction<Site> siteByIndex = _ -> Site.NONE;
+    private IntPredicate metered = _ -> false;
     private SimReachability network = SimReachability.FULL;
     private int incarnations;
     private long lastJoinOrder;

@@ -423,31 +423,24 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean command(SimEvent.Command event) {
-            if (event.command() instanceof Input.LeaveRequested) {
-                group.leave(shell.now());
-            } else if (event.command() instanceof Input.ContactsChanged changed) {
-                group.contacts(shell.now(), changed.oldestFirst());
-            } else if (event.command() instanceof Input.Received received) {
-                group.mailReceived(shell.now(), received.from(), received.message());
-            } else if (event.command() instanceof SendFile file) {
-                transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
-            } else if (event.command() instanceof LimitCrossSite limit) {
-                group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
-            } else if (event.command() instanceof SendStream stream) {
-                transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
-            } else if (event.command() instanceof PutValue put) {
-                long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
-                group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
-                    throw new IllegalStateException(why);
-                });
-            } else if (event.command() instanceof Ask ask) {
-                group.ask(shell.now(), ask.question(), ask.members());
-            } else if (event.command() instanceof WantContent content) {
-                transfers.fetches().clientRequested(content.key(), content.forAll());
-            } else if (event.command() instanceof SimLive.Command command) {
-                live().command(command);
-            } else {
-                throw new IllegalArgumentException("unknown command " + event.command());
+            switch (event.command()) {
+                case Input.LeaveRequested _ -> group.leave(shell.now());
+                case Input.ContactsChanged changed -> group.contacts(shell.now(), changed.oldestFirst());
+                case Input.Received received -> group.mailReceived(shell.now(), received.from(), received.message());
+                case SendFile file ->
+                    transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
+                case LimitCrossSite limit -> group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
+                case SendStream stream -> transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
+                case PutValue put -> {
+                    long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
+                    group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
+                        throw new IllegalStateException(why);
+                    });
+                }
+                case Ask ask -> group.ask(shell.now(), ask.question(), ask.members());
+                case WantContent content -> transfers.fetches().clientRequested(content.key(), content.forAll());
+                case SimLive.Command command -> live().command(command);
+                default -> throw new IllegalArgumentException("unknown command " + event.command());
             }
             return true;
         }

@@ -5,7 +5,7 @@ import java.util.Optional;
 /** Defines which simulated nodes can open connections to which. Nodes are identified by their indices. */
 public interface SimReachability {
     /** Every node reaches every other. */
-    SimReachability FULL = (from, to) -> true;
+    SimReachability FULL = (_, _) -> true;
 
     /** Whether a connection attempt arrives. An attempt that does not arrive is dropped silently. */
     boolean canDial(int from, int to);

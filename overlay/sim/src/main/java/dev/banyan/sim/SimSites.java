@@ -129,7 +129,7 @@ public final class SimSites implements SimTraffic {
     public boolean isEnteredOnce(SimGroup group) {
         return group.treeDefect().isEmpty()
                 && group.alive()
-                        .get(0)
+                        .getFirst()
                         .attachment()
                         .root()
                         .map(root -> scopeNames(siteOf(SimNames.index(root.id()))))

@@ -6,7 +6,7 @@ import dev.banyan.tree.protocol.NodeId;
 /** Observes the transfer traffic that members receive. Called within the event that delivers the traffic. */
 public interface SimTraffic {
     /** An observer that ignores all traffic. */
-    SimTraffic IGNORED = (from, to, bytes) -> {};
+    SimTraffic IGNORED = (_, _, _) -> {};
 
     /** A chunk with {@code bytes} of payload has arrived. */
     void chunkArrived(NodeId from, NodeId to, int bytes);

@@ -267,7 +267,7 @@ public final class SimTransfers {
         }
         callCoordinator((coordinator, now) -> coordinator.localStateChanged(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
-            header.kind().cacheKey().ifPresent(key -> fetches.completed(header));
+            header.kind().cacheKey().ifPresent(_ -> fetches.completed(header));
         }
     }
 
@@ -279,7 +279,7 @@ public final class SimTransfers {
     // ---- actions that the GroupCore requests
 
     void start(CoordinatorEffect.Start effect) {
-        effect.header().kind().cacheKey().ifPresent(key -> fetches.started(effect.header()));
+        effect.header().kind().cacheKey().ifPresent(_ -> fetches.started(effect.header()));
         SimTransfer transfer = new SimTransfer(
                 shell,
                 links,

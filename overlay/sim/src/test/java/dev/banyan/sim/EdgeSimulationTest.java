@@ -159,7 +159,7 @@ class EdgeSimulationTest {
         for (int i = 0; i < members; i++) {
             int index = i;
             simulation.at(random.nextLong(startsNanos), "start", () -> {
-                var unused = index % 4 == 3 ? group.joinOutbound(index) : group.join(index, 0);
+                var _ = index % 4 == 3 ? group.joinOutbound(index) : group.join(index, 0);
             });
             simulation.at(
                     random.nextLong(2 * startsNanos),

@@ -2,7 +2,6 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.SimDelay;
 import dev.banyan.tree.sim.Simulation;
@@ -70,7 +69,7 @@ final class OutboundGroup {
     }
 
     void start(int index) {
-        NodeId unused = index < reachable ? group.join(index, 0) : group.joinOutbound(index);
+        var _ = index < reachable ? group.join(index, 0) : group.joinOutbound(index);
     }
 
     void limitUplinks() {

@@ -184,7 +184,7 @@ class OutboundTransferSimulationTest {
     /** Eight reachable members, two that only dial out, and member 10, whose link port is blocked. */
     private static OutboundGroup groupWithBlockedMember(long seed) {
         OutboundGroup members = group(seed, 8, 2);
-        NodeId unused = members.group.joinUnreachable(10, 0);
+        var _ = members.group.joinUnreachable(10, 0);
         members.awaitOneTree(Duration.ofSeconds(60));
         return members;
     }

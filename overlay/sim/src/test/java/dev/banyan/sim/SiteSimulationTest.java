@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.overlay.group.core.SiteSettings;
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.nio.charset.StandardCharsets;
@@ -194,7 +193,7 @@ class SiteSimulationTest {
         sited.group.useEdgeNodes(List.of(0));
         List<Integer> outbound = sited.sites.membersOf("site-3");
         for (int member = 0; member < 24; member++) {
-            NodeId unused = outbound.contains(member) ? sited.group.joinOutbound(member) : sited.group.join(member, 0);
+            var _ = outbound.contains(member) ? sited.group.joinOutbound(member) : sited.group.join(member, 0);
         }
         sited.simulation.runFor(Duration.ofSeconds(15));
 

@@ -92,7 +92,7 @@ final class SettingKeys {
     private SettingKey add(SettingKey key) {
         List<String> normalized = normalized(key.path());
         byFlattenedName.putIfAbsent(String.join("", normalized), key);
-        return byPath.computeIfAbsent(normalized, path -> key);
+        return byPath.computeIfAbsent(normalized, _ -> key);
     }
 
     /** Returns the names of Banyan's own settings, for property sources that cannot list their properties. */
@@ -115,7 +115,8 @@ final class SettingKeys {
                 return new SettingKey(append(key.path(), rest), Kind.VALUE);
             }
             if (child == null) {
-                String dashed = WORD_START.matcher(rest.get(0)).replaceAll("-").toLowerCase(Locale.ROOT);
+                String dashed =
+                        WORD_START.matcher(rest.getFirst()).replaceAll("-").toLowerCase(Locale.ROOT);
                 return new SettingKey(append(key.path(), List.of(dashed)), Kind.UNKNOWN);
             }
             key = child;

@@ -85,12 +85,12 @@ final class SettingsBinder {
         List<String> elements = isVariable ? words(name) : elements(name);
         if (value == null
                 || elements.size() < 2
-                || !elements.get(0).equalsIgnoreCase(SettingKeys.ROOT)
+                || !elements.getFirst().equalsIgnoreCase(SettingKeys.ROOT)
                 || (isVariable && isForeignVariable(source, name, value))) {
             return;
         }
         Optional<SettingKey> whole = key(elements, isVariable);
-        String last = elements.get(elements.size() - 1);
+        String last = elements.getLast();
         // The names in a map may be numbers, as in banyan.mirror.ports.
         if (INDEX.matcher(last).matches()
                 && whole.filter(key -> key.kind() == Kind.ENTRY).isEmpty()) {
@@ -118,7 +118,7 @@ final class SettingsBinder {
             return;
         }
         Setting setting =
-                settings.computeIfAbsent(key, first -> new Setting(source, origin(source, name), new TreeMap<>()));
+                settings.computeIfAbsent(key, _ -> new Setting(source, origin(source, name), new TreeMap<>()));
         if (setting.source().equals(source)) {
             setting.values().putIfAbsent(index, value);
         }
@@ -151,7 +151,7 @@ final class SettingsBinder {
     /** The library reads -Dbanyan.labels.a.b=c as a section "a", and rejects it. Removes that section, so that "a.b" can be a label. */
     private static Config withoutNestedEntries(Config config, SettingKey entry) {
         String map = ConfigUtil.joinPath(entry.path().subList(0, entry.path().size() - 1));
-        String name = entry.path().get(entry.path().size() - 1);
+        String name = entry.path().getLast();
         String first = map + "." + ConfigUtil.quoteString(name.replaceFirst("\\..*", ""));
         return config.hasPath(first) && config.getValue(first) instanceof ConfigObject
                 ? config.withoutPath(first)

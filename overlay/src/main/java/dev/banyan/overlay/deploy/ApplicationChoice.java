@@ -115,7 +115,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
             throw new OverlayException("cannot deploy " + key + ": " + name
                     + " points to different images on its targets; push it to all of them, or name a digest");
         }
-        return onTargets.isEmpty() ? Application.Image.of(tagged.get(0)) : onTargets.get(0);
+        return onTargets.isEmpty() ? Application.Image.of(tagged.getFirst()) : onTargets.getFirst();
     }
 
     private OverlayException unknownImage(Object image) {
@@ -151,7 +151,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                     .toList();
             if (!missed.isEmpty()) {
                 throw new OverlayException("cannot deploy " + key + ": the image "
-                        + pushes.get(0).name() + " has not been pushed to " + Commands.abbreviatedList(missed)
+                        + pushes.getFirst().name() + " has not been pushed to " + Commands.abbreviatedList(missed)
                         + "; push it " + (selector.isEmpty() ? "without --where" : "with --where " + selector));
             }
         }

@@ -146,7 +146,7 @@ record DeploymentsView(
         if (candidates.size() > 1) {
             throw ambiguous(name);
         }
-        return new DeploymentKey(name, candidates.isEmpty() ? "" : candidates.get(0));
+        return new DeploymentKey(name, candidates.isEmpty() ? "" : candidates.getFirst());
     }
 
     /** Prefers the default environment, so that programs that are unaware of environments still see their deployment. */

@@ -258,13 +258,13 @@ final class Followers {
         List<String> selecting = snapshot.environments().selecting();
         boolean overlaps = selecting.size() > 1;
         String environment =
-                overlaps && !selecting.contains(snapshot.environment()) ? selecting.get(0) : snapshot.environment();
+                overlaps && !selecting.contains(snapshot.environment()) ? selecting.getFirst() : snapshot.environment();
         Report report = snapshot.report();
         Report.State state = overlaps ? Report.State.REFUSED : report.state();
         return snapshot.environments()
                 .ledger(environment)
                 .liveHead()
-                .filter(head -> snapshot.isTarget() || overlaps)
+                .filter(_ -> snapshot.isTarget() || overlaps)
                 .map(head -> {
                     boolean isUnhealthy = report.is(Report.Flag.UNHEALTHY);
                     boolean isAsDesired = state == Report.State.CURRENT

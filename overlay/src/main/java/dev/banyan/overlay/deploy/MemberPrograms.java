@@ -89,8 +89,7 @@ final class MemberPrograms {
     }
 
     private Optional<List<String>> permittedVersionHook(String key, Content version) {
-        return Optional.ofNullable(version.application().hooks().get(key))
-                .filter(command -> programs.runsApplicationHooks());
+        return Optional.ofNullable(version.application().hooks().get(key)).filter(_ -> programs.runsApplicationHooks());
     }
 
     /** Returns the version's program if it has one that may run, and otherwise the one in the member's settings. Blocking. */
@@ -239,7 +238,7 @@ final class MemberPrograms {
             done.accept(result);
             return;
         }
-        inBackground("explain the failure of", ignored -> done.accept(result), () -> {
+        inBackground("explain the failure of", _ -> done.accept(result), () -> {
             Invocation invocation =
                     failed.withProgram(new Invocation.Program(command, Optional.of(versions.directoryOf(version))));
             context.storage().hooks().deploymentPrograms().runFailureOutput(invocation, run -> {

@@ -220,7 +220,7 @@ final class OperatorCommands {
         List<String> conflicting = Sharing.minus(options.shared(), Sharing.minus(options.shared(), options.unshared()));
         if (!conflicting.isEmpty()) {
             throw new OverlayException(
-                    conflicting.get(0) + " is listed as shared and as unshared; remove it from one of the lists");
+                    conflicting.getFirst() + " is listed as shared and as unshared; remove it from one of the lists");
         }
         Ledger ledger = context.trusted(key);
         ledger.liveHead().ifPresent(call::requireWithinLimit);
@@ -252,7 +252,7 @@ final class OperatorCommands {
     Origin upload(UploadedVersion upload) {
         return originThatReads(
                 upload.stream().path(),
-                (name, options) -> DeploySource.ofUpload(upload, options.directory(), options.shared()));
+                (_, options) -> DeploySource.ofUpload(upload, options.directory(), options.shared()));
     }
 
     private Origin originThatReads(Path displayPath, DeploySource.Opener opener) {
@@ -265,12 +265,12 @@ final class OperatorCommands {
     private CompletableFuture<Build> obtainPatchBase(DeploymentKey key, Build build) {
         return context.trusted(key)
                 .liveHead()
-                .filter(head -> build.content().streamBytes() >= TransferHeader.REUSE_BYTES_MIN)
+                .filter(_ -> build.content().streamBytes() >= TransferHeader.REUSE_BYTES_MIN)
                 .flatMap(head -> (head.phase() == Progress.Phase.COMPLETE
                                 ? Optional.of(head.intent().desired())
                                 : head.lastStable())
                         .map(base -> DeployMessages.Want.ofDeployment(key.name(), base, head.id())))
-                .map(base -> bases.obtain(base).thenApply(done -> build))
+                .map(base -> bases.obtain(base).thenApply(_ -> build))
                 .orElseGet(() -> CompletableFuture.completedFuture(build));
     }
 
@@ -317,7 +317,7 @@ final class OperatorCommands {
 
     /** Returns the origin of a promotion: a stable version of another environment, which members supply. */
     Origin promotionOrigin(DeploymentKey from, Optional<String> version) {
-        return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
+        return (request, _) -> surveyHead(from).thenCompose(survey -> {
             Assignment tested = commands(from, survey).versionToPromote(version);
             DeployOptions options = request.options();
             Content content = tested.content();
@@ -337,7 +337,7 @@ final class OperatorCommands {
                             ? "promoted from " + Environments.displayName(from.environment())
                             : options.message(),
                     List.of());
-            return requireAnyHolder(from, content).thenApply(held -> build);
+            return requireAnyHolder(from, content).thenApply(_ -> build);
         });
     }
 
@@ -436,7 +436,7 @@ final class OperatorCommands {
                     return (isTargetPinned
                                     ? CompletableFuture.<Void>completedFuture(null)
                                     : requireAnyHolder(key, target))
-                            .thenCompose(held -> execute(call, survey, command))
+                            .thenCompose(_ -> execute(call, survey, command))
                             .thenApply(generation -> new Started(generation.id(), notes));
                 }));
     }

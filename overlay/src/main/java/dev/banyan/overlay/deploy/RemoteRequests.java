@@ -49,7 +49,7 @@ final class RemoteRequests {
             }
             results.put(id, result);
         }
-        var unused = CompletableFuture.completedFuture(command)
+        var _ = CompletableFuture.completedFuture(command)
                 .thenCompose(Supplier::get)
                 .whenComplete((started, failure) -> {
                     requestEnded(key, id, failure);
@@ -78,7 +78,7 @@ final class RemoteRequests {
         DeploymentKey key = call.key();
         Optional<Generation> running =
                 context.trusted(key).liveHead().filter(head -> head.phase().isAdvancing());
-        int ahead = queues.computeIfAbsent(key, any -> new RequestQueue())
+        int ahead = queues.computeIfAbsent(key, _ -> new RequestQueue())
                 .poll(context.nowNanos(), call.requestId(), running.isPresent());
         if (running.isPresent() || ahead > 0) {
             String queued = ahead == 1 ? "1 earlier request" : ahead + " earlier requests";

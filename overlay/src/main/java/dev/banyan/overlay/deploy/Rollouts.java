@@ -94,7 +94,7 @@ final class Rollouts {
             writeGeneration(key, generation);
         } catch (RuntimeException e) {
             // The command has failed, so the rollout that it would have superseded continues.
-            run.ifPresent(failed -> runs.compute(key, (same, current) -> previous));
+            run.ifPresent(_ -> runs.compute(key, (_, _) -> previous));
             throw e;
         }
     }
@@ -139,16 +139,16 @@ final class Rollouts {
             return;
         }
         long askedNanos = System.nanoTime();
-        var unused = surveys.ask(MemberSurveys.probe(run.key(), head, false))
+        var _ = surveys.ask(MemberSurveys.probe(run.key(), head, false))
                 .thenAcceptAsync(
                         survey -> headIfStillDriven(run)
-                                .filter(currentHead -> isFresh(askedNanos))
+                                .filter(_ -> isFresh(askedNanos))
                                 .ifPresent(currentHead -> run.driver()
                                         .step(context.nowNanos(), currentHead, survey)
                                         .ifPresent(next -> writeGeneration(run.key(), currentHead.with(next)))),
                         context.thread())
                 .whenCompleteAsync(
-                        (done, failure) -> {
+                        (_, failure) -> {
                             if (failure == null) {
                                 context.thread()
                                         .schedule(
@@ -232,7 +232,7 @@ final class Rollouts {
             return;
         }
         long askedNanos = System.nanoTime();
-        var unused = survey(key, head)
+        var _ = survey(key, head)
                 .thenAcceptAsync(
                         survey -> unfinishedHead(key)
                                 .filter(currentHead -> standby.equals(standbys.get(key))
@@ -241,7 +241,7 @@ final class Rollouts {
                                 .flatMap(currentHead -> standby.step(context.nowNanos(), currentHead, survey))
                                 .ifPresent(next -> takeOver(key, head, next)),
                         context.thread())
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         LOG.debug("cannot survey the members about {}", key, failure);
                     }

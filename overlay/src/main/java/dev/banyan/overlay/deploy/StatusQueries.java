@@ -50,7 +50,7 @@ final class StatusQueries {
     }
 
     CompletableFuture<DeploymentStatus> status(DeploymentKey key) {
-        return CompletableFuture.completedFuture(key).thenCompose(known -> {
+        return CompletableFuture.completedFuture(key).thenCompose(_ -> {
             DeployMessages.Probe probe = probe(key, false);
             return surveys.ask(probe)
                     .thenCompose(survey -> !survey.silent().isEmpty()
@@ -123,9 +123,9 @@ final class StatusQueries {
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
         Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
-                .thenCompose(known -> surveys.ask(probe(key, true)))
+                .thenCompose(_ -> surveys.ask(probe(key, true)))
                 .thenAccept(responses -> verification.recordResponses(relativeToHead(key, responses)))
-                .thenCompose(started -> poll(() -> advanceVerification(key, verification), Optional::isPresent))
+                .thenCompose(_ -> poll(() -> advanceVerification(key, verification), Optional::isPresent))
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
     }
 
@@ -160,7 +160,7 @@ final class StatusQueries {
 
     /** Polls into a single future, because a chain of composed futures would grow without bound while a rollout is paused. */
     private <T> void poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal, CompletableFuture<T> result) {
-        var unused = context.thread()
+        var _ = context.thread()
                 .call(MemberSurveys.interval(context.host()), () -> query)
                 .thenCompose(Supplier::get)
                 .whenComplete((value, failure) -> {

@@ -116,7 +116,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 .flatMap(one -> Stream.concat(Stream.of(one.intent().desired()), one.lastStable().stream()))
                 .filter(Content::hasApplication)
                 .collect(Collectors.toUnmodifiableMap(
-                        Content::version, content -> application(content.application()), (first, same) -> first));
+                        Content::version, content -> application(content.application()), (first, _) -> first));
     }
 
     private static DeployedApplication application(Application application) {

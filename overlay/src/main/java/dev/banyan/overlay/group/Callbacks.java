@@ -30,8 +30,6 @@ public final class Callbacks {
 
     /** Returns a stage that completes like {@code stage}, on a callback thread. */
     public static <T> CompletionStage<T> onCallbackThread(CompletionStage<T> stage) {
-        return stage.whenCompleteAsync((value, failure) -> {}, POOL)
-                .toCompletableFuture()
-                .minimalCompletionStage();
+        return stage.whenCompleteAsync((_, _) -> {}, POOL).toCompletableFuture().minimalCompletionStage();
     }
 }

@@ -75,7 +75,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     public GroupLifecycle(Wiring<F> wiring, GroupHost host, ControlSystem system) {
         this.wiring = wiring;
         this.session = new GroupSession<>(wiring, host, system, new SessionOwner());
-        var unused = ended.thenRun(() -> placed.completeExceptionally(
+        var _ = ended.thenRun(() -> placed.completeExceptionally(
                 new OverlayException("this node left group " + wiring.name() + " before it had joined the tree")));
     }
 
@@ -273,7 +273,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             next.fail(e);
             return;
         }
-        wiring.sessions().schedule(STABLE_AFTER, current -> checkStable(next));
+        wiring.sessions().schedule(STABLE_AFTER, _ -> checkStable(next));
     }
 
     private void checkStable(GroupSession<F> started) {

@@ -207,7 +207,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public void runOnLoop(Duration delay, Runnable task) {
-        var unused = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -161,7 +161,7 @@ public final class GroupSession<F extends GroupFeatures> {
         ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
         ActorRef<TreeBuilder.Command> treeActor = tree.startBuffering();
         return AskPattern.<GroupCommand, Done>ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler)
-                .thenCompose(done -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
+                .thenCompose(_ -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
     }
 
     /** See {@link GroupLifecycle#resume}. */

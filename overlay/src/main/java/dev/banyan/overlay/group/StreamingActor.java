@@ -55,9 +55,9 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                 .onMessage(GroupCommand.Run.class, m -> run(m.command()))
                 .onMessage(GroupCommand.Leave.class, m -> run(() -> group.leave(m.nodeStops())))
                 .onMessage(GroupCommand.HandOver.class, this::onHandOver)
-                .onMessage(GroupCommand.Stop.class, m -> Behaviors.stopped())
-                .onSignal(Terminated.class, s -> onBuilderTerminated())
-                .onSignal(PostStop.class, s -> onPostStop())
+                .onMessage(GroupCommand.Stop.class, _ -> Behaviors.stopped())
+                .onSignal(Terminated.class, _ -> onBuilderTerminated())
+                .onSignal(PostStop.class, _ -> onPostStop())
                 .build();
     }
 

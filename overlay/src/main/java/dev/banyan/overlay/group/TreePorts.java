@@ -220,28 +220,34 @@ final class TreePorts {
      */
     boolean received(int number, int type, byte[] bytes) throws IOException {
         try {
-            if (type == TreeFrames.TREE_MESSAGE) {
-                TreeMessage message = frames.decodeTreeMessage(bytes);
-                group.tellCore((core, now) -> core.received(now, number, message));
-                return true;
-            } else if (type == TreeFrames.TRANSFER_MESSAGE) {
-                TransferMessage message = frames.decodeTransferMessage(bytes);
-                if (message instanceof TransferMessage.Announce announce) {
-                    transfers.transferAnnounced(announce.header());
+            switch (type) {
+                case TreeFrames.TREE_MESSAGE -> {
+                    TreeMessage message = frames.decodeTreeMessage(bytes);
+                    group.tellCore((core, now) -> core.received(now, number, message));
+                    return true;
                 }
-                group.tellCore((core, now) -> core.received(now, number, message));
-                return true;
-            } else if (type == TreeFrames.PACKET) {
-                return router.received(number, bytes);
-            } else if (type == TreeFrames.STATE_MESSAGE) {
-                StateMessage message = frames.decodeStateMessage(bytes);
-                // On a new link, a neighbour announces its transfers before it sends its first state message.
-                if (ports.containsKey(number)) {
-                    caughtUpLinks.add(number);
-                    transfers.setOffersKnown(true);
+                case TreeFrames.TRANSFER_MESSAGE -> {
+                    TransferMessage message = frames.decodeTransferMessage(bytes);
+                    if (message instanceof TransferMessage.Announce announce) {
+                        transfers.transferAnnounced(announce.header());
+                    }
+                    group.tellCore((core, now) -> core.received(now, number, message));
+                    return true;
                 }
-                group.tellCore((core, now) -> core.received(now, number, message));
-                return true;
+                case TreeFrames.PACKET -> {
+                    return router.received(number, bytes);
+                }
+                case TreeFrames.STATE_MESSAGE -> {
+                    StateMessage message = frames.decodeStateMessage(bytes);
+                    // On a new link, a neighbour announces its transfers before it sends its first state message.
+                    if (ports.containsKey(number)) {
+                        caughtUpLinks.add(number);
+                        transfers.setOffersKnown(true);
+                    }
+                    group.tellCore((core, now) -> core.received(now, number, message));
+                    return true;
+                }
+                default -> {}
             }
         } catch (UnknownKindException e) {
             return false;

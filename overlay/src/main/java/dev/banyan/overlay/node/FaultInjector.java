@@ -25,7 +25,7 @@ public final class FaultInjector {
 
     private final Map<String, FrameTap> taps = new ConcurrentHashMap<>();
 
-    private volatile BiPredicate<String, String> separated = (one, other) -> false;
+    private volatile BiPredicate<String, String> separated = (_, _) -> false;
 
     /** Starts a node that this object can partition and kill. Ignores a join token in the environment. Throws like {@link OverlayNode#start(Config)}. */
     public OverlayNode start(OverlaySettings settings) {
@@ -69,7 +69,7 @@ public final class FaultInjector {
     }
 
     public void heal() {
-        partition((one, other) -> false);
+        partition((_, _) -> false);
     }
 
     /** Like {@link OverlayNode#crash}, but also suppresses the notice that Pekko remoting sends when its ActorSystem terminates. */

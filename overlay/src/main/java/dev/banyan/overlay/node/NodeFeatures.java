@@ -74,7 +74,7 @@ final class NodeFeatures {
                 settings.name(), settings.topic().permissions().publishers(), new SigningDirectory.Records() {
                     @Override
                     public CompletableFuture<?> write(String key, byte[] body) {
-                        return service.write(key, body, author -> false);
+                        return service.write(key, body, _ -> false);
                     }
 
                     @Override

@@ -61,7 +61,7 @@ public final class NodeFreeze {
             freeze.thawed.join();
         }));
         try {
-            var unused = running.await(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = running.await(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

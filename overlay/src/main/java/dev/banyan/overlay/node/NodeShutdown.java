@@ -75,7 +75,7 @@ final class NodeShutdown {
      */
     void close(@Nullable OverlayException why) {
         if (!begun.compareAndSet(false, true)) {
-            CompletableFuture<?> otherClose = finished.handle((done, failure) -> done);
+            CompletableFuture<?> otherClose = finished.handle((done, _) -> done);
             await(
                     "finish stopping",
                     otherClose,

@@ -238,7 +238,7 @@ public final class NodeTrust {
         @Override
         public void stored(DurableRecord record) {
             if (record.id().isAuthoredByCa() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
-                var unused = issuerRecord().thenAccept(winner -> winner.ifPresent(certificate::issuerAnnounced));
+                var _ = issuerRecord().thenAccept(winner -> winner.ifPresent(certificate::issuerAnnounced));
             }
         }
 

@@ -269,7 +269,7 @@ public final class OverlayNode implements Overlay {
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 storage::enforceBudget, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -417,7 +417,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public void limits(NodeLimits changed) {
-        changeLimits(before -> changed);
+        changeLimits(_ -> changed);
     }
 
     @Override
@@ -496,7 +496,7 @@ public final class OverlayNode implements Overlay {
         GroupMember known = groups.get(group);
         GroupMember member = known != null && known.lifecycle().wasLeftByApplication() ? known : member(group);
         return member.lifecycle().wasLeftByApplication()
-                ? removeWhenStopped(member).thenCompose(done -> join(group))
+                ? removeWhenStopped(member).thenCompose(_ -> join(group))
                 : member.joined();
     }
 
@@ -504,7 +504,7 @@ public final class OverlayNode implements Overlay {
     private CompletionStage<?> removeWhenStopped(GroupMember member) {
         return member.lifecycle()
                 .stopped()
-                .thenCompose(done -> member.durableTopics().stop())
+                .thenCompose(_ -> member.durableTopics().stop())
                 .thenRunAsync(() -> groups.remove(member.name(), member), Callbacks.POOL);
     }
 
@@ -559,7 +559,7 @@ public final class OverlayNode implements Overlay {
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
             links.removeSelfInGroup(incarnations.current, group);
-            var unused = removeWhenStopped(member);
+            var _ = removeWhenStopped(member);
         });
         return member;
     }

@@ -53,7 +53,7 @@ final class RecordExchange {
     /** Reconciles records with the node at a link address, in the background. */
     void visit(String address) {
         if (!address.equals(wiring.linkAddress())) {
-            var unused = visits.visit(address);
+            var _ = visits.visit(address);
         }
     }
 
@@ -121,8 +121,7 @@ final class RecordExchange {
             pullDueNanos = nextPullNanos();
             List<String> anchors = anchors();
             if (!anchors.isEmpty()) {
-                var unused =
-                        visits.visit(anchors.get(ThreadLocalRandom.current().nextInt(anchors.size())));
+                var _ = visits.visit(anchors.get(ThreadLocalRandom.current().nextInt(anchors.size())));
             }
         }
     }
@@ -141,7 +140,7 @@ final class RecordExchange {
     /** If this node cannot be dialled, confirms its stored revocations by visiting the anchors or, if none responds, other members. */
     void confirmIfUndialable() {
         if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
-            var unused = visitAnchors().thenAccept(responded -> {
+            var _ = visitAnchors().thenAccept(responded -> {
                 if (!responded) {
                     wiring.revocationPaths()
                             .flatMap(RevocationPaths::peerAddresses)

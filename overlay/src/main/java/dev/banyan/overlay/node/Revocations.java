@@ -89,7 +89,7 @@ public final class Revocations {
             if (isNew && wiring.settings().edge().isEdge()) {
                 // targets() on an edge node omits the core nodes outside its groups, so visit the core nodes
                 // separately.
-                var unused = exchange.visitAnchors();
+                var _ = exchange.visitAnchors();
             }
             return new Spread(revocation, sweep.advance(targets(revocation, cluster.members()), visits::visit));
         });
@@ -134,7 +134,7 @@ public final class Revocations {
     private RevocationSweep sweepOf(DurableRecord record) {
         synchronized (sweeps) {
             RevocationSweep sweep =
-                    sweeps.computeIfAbsent(record.stamp().digest(), digest -> new RevocationSweep(record.stamp()));
+                    sweeps.computeIfAbsent(record.stamp().digest(), _ -> new RevocationSweep(record.stamp()));
             if (sweeps.size() > SWEEPS_MAX) {
                 sweeps.remove(sweeps.keySet().iterator().next());
             }

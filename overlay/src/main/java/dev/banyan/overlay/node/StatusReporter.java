@@ -75,7 +75,7 @@ final class StatusReporter {
                 .map(group -> status(group).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> NodeMetrics.of(
+                .thenApply(_ -> NodeMetrics.of(
                         uptimeSeconds(),
                         reports.stream().map(CompletableFuture::join).toList()));
     }
@@ -92,7 +92,7 @@ final class StatusReporter {
         CompletableFuture<SortedMap<String, Long>> stored = node.storage().recentUsage();
         CompletableFuture<List<String>> peers = group.unreachablePeers().toCompletableFuture();
         return CompletableFuture.allOf(cluster, tree, topics, space, peers, stored)
-                .thenApply(all -> status(
+                .thenApply(_ -> status(
                         group,
                         cluster.join(),
                         tree.join(),

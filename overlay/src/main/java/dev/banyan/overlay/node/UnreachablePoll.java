@@ -33,7 +33,7 @@ final class UnreachablePoll {
             }
         };
         int seconds = isEdge ? EDGE_PERIOD_SECONDS : CORE_PERIOD_SECONDS;
-        var unused = timer.scheduleWithFixedDelay(poll, seconds, seconds, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(poll, seconds, seconds, TimeUnit.SECONDS);
     }
 
     private static Stream<UnreachableMembers> ofJoinedGroups(Collection<GroupMember> groups) {

@@ -42,7 +42,7 @@ final class DeadLetters {
             Publisher<byte[]> publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
             return CompletableFuture.completedFuture(publisher)
                     .thenCompose(open -> open.publish(original.body(), headers))
-                    .whenComplete((receipt, failure) -> publisher.close());
+                    .whenComplete((_, _) -> publisher.close());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -65,8 +65,8 @@ final class DeliveryDecoder<T> {
     private String topic = "";
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
-    private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
-    private ObjLongConsumer<PublisherId> addressed = (publisher, number) -> {};
+    private ObjLongConsumer<PublisherId> forOthers = (_, _) -> {};
+    private ObjLongConsumer<PublisherId> addressed = (_, _) -> {};
     private @Nullable Consumer<DeadLetters.Original> originals;
     private long consumedBytes;
     private long lastMicros = -1;

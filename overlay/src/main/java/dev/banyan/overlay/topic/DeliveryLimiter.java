@@ -134,7 +134,7 @@ final class DeliveryLimiter<T> {
         DeadLetters.Original message = Objects.requireNonNull(original);
         wiring.deadLetters()
                 .publish(message, attempts)
-                .whenCompleteAsync((receipt, error) -> onDeadLetterDone(message, error), wiring.callbacks());
+                .whenCompleteAsync((_, error) -> onDeadLetterDone(message, error), wiring.callbacks());
     }
 
     private synchronized void onDeadLetterDone(DeadLetters.Original message, @Nullable Throwable error) {

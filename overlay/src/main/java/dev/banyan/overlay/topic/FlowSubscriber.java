@@ -142,7 +142,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         held = null;
         publisher
                 .close()
-                .whenCompleteAsync((done, closeFailure) -> complete(cause == null ? closeFailure : cause), threads);
+                .whenCompleteAsync((_, closeFailure) -> complete(cause == null ? closeFailure : cause), threads);
         Flow.Subscription subscription = upstream.get();
         if (!inputEnded && subscription != null) {
             subscription.cancel();

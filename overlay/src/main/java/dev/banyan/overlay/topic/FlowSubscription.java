@@ -40,7 +40,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
                         delivery -> subscription.deliver(subscriber, delivery))
                 .ended()
                 .whenCompleteAsync(
-                        (done, failure) -> subscription.end(subscriber, failure),
+                        (_, failure) -> subscription.end(subscriber, failure),
                         wiring.runtime().listeners());
     }
 
@@ -100,7 +100,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
 
         DemandLimitedFeed(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Runnable wakeUp) {
             wake = wakeUp;
-            reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, wakeUp);
+            reader = new SubscriptionReader<>(wiring, codec, _ -> true, wakeUp);
             reader.open(ListenOptions.of(options));
         }
 

@@ -39,7 +39,7 @@ final class ListenerSubscription<T> implements Subscription {
         this.listener = listener;
         this.errorHandler = options.errorHandler();
         this.inEventLoop = inEventLoop;
-        this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
+        this.reader = new SubscriptionReader<>(wiring, codec, _ -> true, this::wake);
     }
 
     /** Subscribes a listener that may block. The listener takes the topic name and the delivery. */
@@ -126,7 +126,7 @@ final class ListenerSubscription<T> implements Subscription {
         } else {
             reader.takeBacklog();
         }
-        return Optional.of(ended).filter(any -> !equals(CALLING.get()));
+        return Optional.of(ended).filter(_ -> !equals(CALLING.get()));
     }
 
     private void deliver(Delivery<T> delivery) {

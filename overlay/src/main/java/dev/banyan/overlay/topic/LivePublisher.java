@@ -207,7 +207,7 @@ final class LivePublisher<T> implements Publisher<T> {
         boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheldAck != null;
         if (outbox.number() > 0 && (isPending || awaitsStore.getAsBoolean())) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
-            last.whenComplete((receipt, failure) -> {
+            last.whenComplete((_, failure) -> {
                 Throwable first = verdictError == null ? failure : verdictError;
                 if (first == null) {
                     done.complete(Done.getInstance());
@@ -547,7 +547,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 }
                 settleAfter(
                         receipts.takeUpTo(report.number()),
-                        verdict.thenCompose(previous -> check.evaluate(report, reportedNumber)));
+                        verdict.thenCompose(_ -> check.evaluate(report, reportedNumber)));
                 releaseTimer();
             }
         }
@@ -580,7 +580,7 @@ final class LivePublisher<T> implements Publisher<T> {
 
                 OverlayException error = stoppedError(withheldAck == null ? reason : reason + ", and " + NO_CONTACT);
 
-                fail(receipts.takeAll(), waiting -> error);
+                fail(receipts.takeAll(), _ -> error);
                 releaseTimer();
             }
         }

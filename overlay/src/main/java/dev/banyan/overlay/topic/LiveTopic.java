@@ -87,7 +87,7 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
-                new SubscriptionStage<T, Delivery<T>>(wiring, codec, options, (topic, delivery) -> delivery));
+                new SubscriptionStage<T, Delivery<T>>(wiring, codec, options, (_, delivery) -> delivery));
     }
 
     @Override
@@ -98,7 +98,7 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
         Objects.requireNonNull(listener, "listener");
-        return ListenerSubscription.start(wiring, codec, options, (topic, delivery) -> listener.accept(delivery));
+        return ListenerSubscription.start(wiring, codec, options, (_, delivery) -> listener.accept(delivery));
     }
 
     @Override
@@ -134,6 +134,6 @@ final class LiveTopic<T> implements Topic<T> {
         Objects.requireNonNull(onMessage, "onMessage");
         Objects.requireNonNull(onGap, "onGap");
         return ListenerSubscription.dispatcher(
-                (topic, message) -> onMessage.accept(message), (topic, gap) -> onGap.accept(gap));
+                (_, message) -> onMessage.accept(message), (_, gap) -> onGap.accept(gap));
     }
 }

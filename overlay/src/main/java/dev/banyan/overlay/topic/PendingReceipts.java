@@ -48,7 +48,7 @@ final class PendingReceipts {
     }
 
     List<Pending> takeAll() {
-        return take(waiting -> true);
+        return take(_ -> true);
     }
 
     /** Returns the receipts that have timed out since the last call. */

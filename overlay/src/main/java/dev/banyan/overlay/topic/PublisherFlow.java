@@ -62,7 +62,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
                 return false;
             }
             receipts.add(receipt);
-            receipt.whenComplete((done, failure) -> wake());
+            receipt.whenComplete((_, _) -> wake());
             return true;
         }
 
@@ -105,7 +105,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         }
 
         private static Throwable reason(CompletableFuture<Receipt> failed) {
-            return failed.handle((done, why) -> why).join();
+            return failed.handle((_, why) -> why).join();
         }
 
         private void completeIfDone() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
-    private final AsyncCallback<NotUsed> advance = createAsyncCallback(unused -> advance());
+    private final AsyncCallback<NotUsed> advance = createAsyncCallback(_ -> advance());
 
     @SuppressWarnings("UnnecessaryLambda") // a field, so that the hot path allocates no lambda
     private final Runnable wake = () -> advance.invoke(NotUsed.getInstance());

@@ -38,8 +38,7 @@ final class SubscriberSurvey {
     void start(QueryService queries) {
         queries.leaveUnsigned(QUERY);
         Questions<String, String> started = queries.reservedQuestions(QUERY, TopicCodec.text(), TopicCodec.text());
-        var unused =
-                started.answerLater(query -> CompletableFuture.completedStage(Long.toString(lastCoveredNumber(query))));
+        var _ = started.answerLater(query -> CompletableFuture.completedStage(Long.toString(lastCoveredNumber(query))));
         questions = started;
     }
 

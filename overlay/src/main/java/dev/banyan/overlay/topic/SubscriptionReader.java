@@ -235,7 +235,7 @@ final class SubscriptionReader<T> {
         } else {
             named.release()
                     .whenCompleteAsync(
-                            (saved, unsaved) -> task.accept(unsaved),
+                            (_, unsaved) -> task.accept(unsaved),
                             wiring.runtime().callbacks());
         }
     }

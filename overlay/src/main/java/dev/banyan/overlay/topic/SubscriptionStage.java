@@ -68,9 +68,9 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     }
 
     private final class Logic extends GraphStageLogic implements Subscription {
-        private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
-        private final AsyncCallback<NotUsed> end = createAsyncCallback(unused -> completeStage());
-        private final AsyncCallback<NotUsed> drain = createAsyncCallback(unused -> drainReader());
+        private final AsyncCallback<NotUsed> work = createAsyncCallback(_ -> work());
+        private final AsyncCallback<NotUsed> end = createAsyncCallback(_ -> completeStage());
+        private final AsyncCallback<NotUsed> drain = createAsyncCallback(_ -> drainReader());
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
         private @Nullable OverlayException failure;

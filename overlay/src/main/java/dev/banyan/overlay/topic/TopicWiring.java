@@ -26,7 +26,7 @@ record TopicWiring(
         String key,
         Optional<DurableTopics> durable) {
     CompletionStage<PurgeResult> purge() {
-        return durable.orElseThrow().purge(key).whenCompleteAsync((result, failure) -> {}, runtime.callbacks());
+        return durable.orElseThrow().purge(key).whenCompleteAsync((_, _) -> {}, runtime.callbacks());
     }
 
     TopicWiring forTopic(String otherTopic, String otherKey) {

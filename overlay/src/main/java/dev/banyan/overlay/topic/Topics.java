@@ -65,7 +65,7 @@ public final class Topics {
         return CompletableFuture.allOf(wiring.listeners().stream()
                         .flatMap(listener -> listener.prepareShutdown().stream())
                         .toArray(CompletableFuture<?>[]::new))
-                .handle((done, failure) -> failure == null);
+                .handle((_, failure) -> failure == null);
     }
 
     /** Returns the resource usage and the counters of the group's topics on this node. */

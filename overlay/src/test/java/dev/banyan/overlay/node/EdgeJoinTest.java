@@ -75,7 +75,7 @@ class EdgeJoinTest {
     void anEdgeOfAnotherClusterReportsWhyItIsRefused() {
         Overlay seed = start(edge("seed", "127.0.0.1:1"));
         Overlay stranger = start(edge("stranger", seed.dataAddress()).with("banyan.cluster", "other"));
-        var unused = stranger.join("g");
+        var _ = stranger.join("g");
 
         ClusterView view = await().atMost(SOON)
                 .until(

@@ -57,7 +57,7 @@ class EdgeMembersTest {
         awaitNames(List.of(observer, join(original)), "core", "web");
 
         Overlay clone = edge("web");
-        var unused = clone.join("g");
+        var _ = clone.join("g");
 
         assertThat(clone.ended().toCompletableFuture())
                 .failsWithin(SOON.multipliedBy(2))

@@ -151,7 +151,7 @@ final class FirewalledNodes {
 
     private void publish(Publisher<String> publisher) {
         for (int i = 0; i < MESSAGES_PER_STEP; i++) {
-            var unused = publisher.publish(Integer.toString(published++));
+            var _ = publisher.publish(Integer.toString(published++));
         }
     }
 

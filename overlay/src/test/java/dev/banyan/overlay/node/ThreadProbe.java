@@ -108,7 +108,7 @@ final class ThreadProbe {
         node.ended().thenRun(() -> close(node, second));
         Group group = node.join("main", SOON);
         group.state("stop", TopicCodec.text()).onChange(change -> close(node, first));
-        var unused = group.state("stop", TopicCodec.text()).put("now");
+        var _ = group.state("stop", TopicCodec.text()).put("now");
         try {
             Await.result(first, SOON).join();
             Await.result(second, SOON).join();

@@ -232,7 +232,7 @@ class TopicStreamsTest {
         Publisher<String> publisher = topic(TopicCodec.text()).publisher();
         Pair<CompletableFuture<Done>, CompletionStage<Done>> running = Source.<String>maybe()
                 .map(value -> value)
-                .watchTermination((unused, end) -> end.toCompletableFuture())
+                .watchTermination((_, end) -> end.toCompletableFuture())
                 .toMat(publisher.sink(), Keep.both())
                 .run(system);
         publisher.close();

@@ -48,7 +48,7 @@ public final class BanyanCluster
     private final List<String> initialNames;
     private final Set<String> edges = new LinkedHashSet<>();
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
-    private BiFunction<String, OverlaySettings, OverlaySettings> customizer = (name, settings) -> settings;
+    private BiFunction<String, OverlaySettings, OverlaySettings> customizer = (_, settings) -> settings;
     private String group = "main";
     private Duration timeout = Duration.ofMinutes(1);
 

@@ -72,33 +72,31 @@ public final class CborCodec<T> {
     }
 
     private void write(JsonGenerator out, Object value) throws IOException {
-        if (value instanceof Long || value instanceof Integer) {
-            out.writeNumber(((Number) value).longValue());
-        } else if (value instanceof String text) {
-            out.writeString(text);
-        } else if (value instanceof Float number) {
-            out.writeNumber(number);
-        } else if (value instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else if (value instanceof byte[] bytes) {
-            out.writeBinary(bytes);
-        } else if (value instanceof Enum<?> constant) {
-            out.writeString(constant.name());
-        } else if (value instanceof Optional<?> optional) {
-            if (optional.isPresent()) {
-                write(out, optional.get());
-            } else {
-                out.writeNull();
+        switch (value) {
+            case Long _, Integer _ -> out.writeNumber(((Number) value).longValue());
+            case String text -> out.writeString(text);
+            case Float number -> out.writeNumber(number);
+            case Boolean flag -> out.writeBoolean(flag);
+            case byte[] bytes -> out.writeBinary(bytes);
+            case Enum<?> constant -> out.writeString(constant.name());
+            case Optional<?> optional -> {
+                if (optional.isPresent()) {
+                    write(out, optional.get());
+                } else {
+                    out.writeNull();
+                }
             }
-        } else if (value instanceof List<?> list) {
-            out.writeStartArray(list, list.size());
-            for (Object element : list) {
-                write(out, element);
+            case List<?> list -> {
+                out.writeStartArray(list, list.size());
+                for (Object element : list) {
+                    write(out, element);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else {
-            MessageSchema.Substitute<?, ?> substitute = substitutes.get(value.getClass());
-            writeRecord(out, substitute == null ? value : substitute.convertToWire(value));
+            default -> {
+                MessageSchema.Substitute<?, ?> substitute = substitutes.get(value.getClass());
+                writeRecord(out, substitute == null ? value : substitute.convertToWire(value));
+            }
         }
     }
 

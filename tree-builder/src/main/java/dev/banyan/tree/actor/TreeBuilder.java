@@ -73,9 +73,9 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
         return newReceiveBuilder()
                 .onMessage(TreeMail.class, this::onMail)
                 .onMessage(FromHost.class, m -> step(m.input()))
-                .onMessage(Wake.class, m -> onWake())
+                .onMessage(Wake.class, _ -> onWake())
                 .onMessage(HandOver.class, this::onHandOver)
-                .onMessage(Stop.class, m -> Behaviors.stopped())
+                .onMessage(Stop.class, _ -> Behaviors.stopped())
                 .build();
     }
 

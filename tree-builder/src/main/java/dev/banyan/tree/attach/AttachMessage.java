@@ -135,7 +135,7 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(subtreeSize)
                     + WireBytes.of(displaces, NodeId::wireBytes)
                     + WireBytes.of(offers, NodeId::wireBytes)
-                    + WireBytes.of(lastResort, flag -> WireBytes.FLAG);
+                    + WireBytes.of(lastResort, _ -> WireBytes.FLAG);
         }
 
         @Override
@@ -454,7 +454,7 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.Pace")
                     + WireBytes.of(intervalNanos)
-                    + WireBytes.of(dataOnly, flag -> WireBytes.FLAG);
+                    + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
         }
 
         @Override
@@ -478,7 +478,7 @@ public sealed interface AttachMessage extends TreeMessage {
 
         @Override
         public int wireBytes() {
-            return WireBytes.message("A.Active") + WireBytes.of(dataOnly, flag -> WireBytes.FLAG);
+            return WireBytes.message("A.Active") + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
         }
 
         @Override

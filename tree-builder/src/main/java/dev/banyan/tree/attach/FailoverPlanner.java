@@ -71,8 +71,8 @@ final class FailoverPlanner {
         }
         List<Assignment> plan = new ArrayList<>();
         while (!unassigned.isEmpty()) {
-            Child bestChild = unassigned.get(0);
-            PlannedNode bestTarget = plannedNodes.get(0);
+            Child bestChild = unassigned.getFirst();
+            PlannedNode bestTarget = plannedNodes.getFirst();
             long best = Long.MAX_VALUE;
             for (Child child : unassigned) {
                 for (PlannedNode target : plannedNodes) {

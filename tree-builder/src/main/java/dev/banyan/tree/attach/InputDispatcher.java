@@ -48,8 +48,8 @@ final class InputDispatcher implements Input.Visitor {
         parts.rootDuty.contacts(input.oldestFirst());
         if (!started) {
             started = true;
-            boolean oldest =
-                    input.oldestFirst().isEmpty() || input.oldestFirst().get(0).equals(context.id());
+            boolean oldest = input.oldestFirst().isEmpty()
+                    || input.oldestFirst().getFirst().equals(context.id());
             if (oldest && context.id().isDialable()) {
                 parts.changes.becomeRoot(Cause.JOINED, PlaceReason.Basis.FOUNDED, Optional.empty());
             } else {

@@ -26,14 +26,14 @@ final class NatMembers {
     void add(Member member) {
         if (member.isBehindNat() && member.slots() > 0) {
             byNetwork
-                    .computeIfAbsent(member.siteOrNone().networkKey(), key -> new LinkedHashMap<>())
+                    .computeIfAbsent(member.siteOrNone().networkKey(), _ -> new LinkedHashMap<>())
                     .put(member.id(), member.siteOrNone());
         }
     }
 
     void remove(Member member) {
         if (member.isBehindNat()) {
-            byNetwork.computeIfPresent(member.siteOrNone().networkKey(), (key, members) -> {
+            byNetwork.computeIfPresent(member.siteOrNone().networkKey(), (_, members) -> {
                 members.remove(member.id());
                 return members.isEmpty() ? null : members;
             });

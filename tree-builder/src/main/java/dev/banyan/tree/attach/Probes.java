@@ -54,7 +54,7 @@ final class Probes {
      */
     void restartTiming(long nowNanos, NodeId peer) {
         unanswered.replaceAll(
-                (number, probe) -> probe.node().name().equals(peer.name()) ? new Probe(probe.node(), nowNanos) : probe);
+                (_, probe) -> probe.node().name().equals(peer.name()) ? new Probe(probe.node(), nowNanos) : probe);
     }
 
     /** Returns the number of probes that the search is still waiting for. */

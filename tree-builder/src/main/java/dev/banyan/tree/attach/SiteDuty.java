@@ -212,7 +212,7 @@ final class SiteDuty {
         for (NodeId member : members) {
             NodeId child = parts.roster.via(member);
             if (child != null && parts.children.contains(child)) {
-                byChild.computeIfAbsent(child, absent -> new ArrayList<>()).add(member);
+                byChild.computeIfAbsent(child, _ -> new ArrayList<>()).add(member);
             }
         }
         byChild.forEach((child, below) -> context.sendOnLink(child, message.apply(below)));
@@ -242,7 +242,7 @@ final class SiteDuty {
         @Override
         public void advise(SiteMessage.Advise message) {
             if (fromAbove
-                    && passDown(List.of(message.member()), below -> message)
+                    && passDown(List.of(message.member()), _ -> message)
                     && !message.parents().isEmpty()) {
                 parts.improvement.followAdvice(message.parents());
             }

@@ -117,7 +117,7 @@ public final class KnownKeys {
 
     private static String lastElement(String key) {
         List<String> names = ConfigUtil.splitPath(key);
-        return names.get(names.size() - 1);
+        return names.getLast();
     }
 
     /** Returns the Levenshtein distance. */

@@ -54,7 +54,7 @@ public final class Section {
 
     /** The section at {@code path} of a whole configuration. */
     public static Section at(Config root, String path) {
-        return at(root, path, (key, value) -> {});
+        return at(root, path, (_, _) -> {});
     }
 
     /**
@@ -184,7 +184,7 @@ public final class Section {
 
     /** Reads a string that may be empty. */
     public String optionalText(String key) {
-        return read(key, "must be a string", value -> value.getString(WRAPPER_KEY), text -> true);
+        return read(key, "must be a string", value -> value.getString(WRAPPER_KEY), _ -> true);
     }
 
     /** Reads a file system path; empty if the value is the empty string. */
@@ -195,7 +195,7 @@ public final class Section {
                 value -> Optional.of(value.getString(WRAPPER_KEY))
                         .filter(text -> !text.isEmpty())
                         .map(Path::of),
-                file -> true);
+                _ -> true);
     }
 
     /** As {@link #optionalPath(String)}, for an advanced setting. */
@@ -209,7 +209,7 @@ public final class Section {
                 key,
                 "must be a list of strings, such as [\"a\", \"b\"]",
                 value -> value.getStringList(WRAPPER_KEY),
-                texts -> true));
+                _ -> true));
     }
 
     /** Reads a list of strings as an advanced setting, whose default is {@code fallback}. */
@@ -223,7 +223,7 @@ public final class Section {
      */
     public SortedMap<String, String> textsByName(String key) {
         ConfigObject named =
-                read(key, "must be a section of named strings", value -> value.getObject(WRAPPER_KEY), texts -> true);
+                read(key, "must be a section of named strings", value -> value.getObject(WRAPPER_KEY), _ -> true);
         SortedMap<String, String> texts = new TreeMap<>();
         for (String name : named.keySet()) {
             texts.put(name, optionalText(key + "." + ConfigUtil.quoteString(name)));
@@ -240,7 +240,7 @@ public final class Section {
                 key,
                 "must be a section of named lists, such as { \"a.b\" = [c] }",
                 value -> value.getObject(WRAPPER_KEY),
-                lists -> true);
+                _ -> true);
         SortedMap<String, List<String>> lists = new TreeMap<>();
         for (Map.Entry<String, ConfigValue> entry : named.toConfig().entrySet()) {
             String below = key + "." + entry.getKey();
@@ -260,7 +260,7 @@ public final class Section {
 
     /** Reads a boolean: {@code on}, {@code off}, {@code true}, {@code false}, {@code yes} or {@code no}. */
     public boolean flag(String key) {
-        return read(key, "must be on or off", value -> value.getBoolean(WRAPPER_KEY), flag -> true);
+        return read(key, "must be on or off", value -> value.getBoolean(WRAPPER_KEY), _ -> true);
     }
 
     /** Reads a boolean as an advanced setting, whose default is {@code fallback}. */

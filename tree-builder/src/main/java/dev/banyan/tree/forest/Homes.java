@@ -105,8 +105,8 @@ final class Homes {
      * as there are stripes. Returns the group in descending order of child limit.
      */
     private List<Integer> removeNearbyGroup(List<Integer> unassigned, DelayFunction delays) {
-        List<Integer> group = new ArrayList<>(List.of(unassigned.remove(0)));
-        Comparator<Integer> order = nearestTo(group.get(0), delays);
+        List<Integer> group = new ArrayList<>(List.of(unassigned.removeFirst()));
+        Comparator<Integer> order = nearestTo(group.getFirst(), delays);
         while (group.size() < stripes && !unassigned.isEmpty()) {
             Integer nearest = unassigned.stream().min(order).orElseThrow();
             unassigned.remove(nearest);

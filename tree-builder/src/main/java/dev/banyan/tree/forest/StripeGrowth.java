@@ -59,8 +59,8 @@ final class StripeGrowth {
             } else if (stripe.freeSlots(bestParent[top]) <= 0) {
                 chooseParentAgain(top);
             } else {
-                unattached.set(index, unattached.get(unattached.size() - 1));
-                unattached.remove(unattached.size() - 1);
+                unattached.set(index, unattached.getLast());
+                unattached.removeLast();
                 stripe.attach(top, bestParent[top]);
                 offerAsParents(top);
             }

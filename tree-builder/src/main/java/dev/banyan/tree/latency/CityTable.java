@@ -37,7 +37,7 @@ public final class CityTable {
      * @throws IllegalArgumentException if a line is invalid; the message names the line
      */
     public static CityTable parse(String source, List<String> lines) {
-        if (lines.isEmpty() || !lines.get(0).strip().equals(HEADER)) {
+        if (lines.isEmpty() || !lines.getFirst().strip().equals(HEADER)) {
             throw new IllegalArgumentException(source + ", line 1: must be '" + HEADER + "'");
         }
         List<City> cities = new ArrayList<>();

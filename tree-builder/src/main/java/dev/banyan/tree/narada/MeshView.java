@@ -32,7 +32,7 @@ public record MeshView(
 
         /** Returns the first member on the route. */
         public NodeId nextHop() {
-            return path.get(0);
+            return path.getFirst();
         }
     }
 
@@ -69,7 +69,7 @@ public record MeshView(
             for (int i = 0; i < vector.size(); i++) {
                 boolean isNeighbour = vector.members[i] == neighbour.member;
                 if (!isNeighbour && vector.hasNextHop(i, state.members.self())) {
-                    behind.computeIfAbsent(vector.members[i].id, source -> new ArrayList<>())
+                    behind.computeIfAbsent(vector.members[i].id, _ -> new ArrayList<>())
                             .add(neighbour.member.id);
                 }
             }

@@ -27,11 +27,11 @@ final class Repair {
         List<KnownMember> suspects = updateSuspects();
         int size = suspects.size();
         while (!suspects.isEmpty()
-                && state.now - suspects.get(0).suspectedSinceNanos >= state.settings.memberTimeoutNanos()) {
-            requestRepairLink(suspects.remove(0));
+                && state.now - suspects.getFirst().suspectedSinceNanos >= state.settings.memberTimeoutNanos()) {
+            requestRepairLink(suspects.removeFirst());
         }
         if (!suspects.isEmpty() && isChosenToAct(size)) {
-            requestRepairLink(suspects.get(0));
+            requestRepairLink(suspects.getFirst());
         }
         checkUnknownContacts();
     }

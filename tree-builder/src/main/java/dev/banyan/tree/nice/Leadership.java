@@ -68,7 +68,7 @@ final class Leadership {
     }
 
     void onLeaderTransfer(NodeId from, NiceMessage.LeaderTransfer transfer) {
-        ClusterRoster lowest = transfer.led().get(0);
+        ClusterRoster lowest = transfer.led().getFirst();
         boolean isFromOwnLeader = state.layers.size() == lowest.layer() + 1
                 && state.layers.get(lowest.layer()).leader.equals(from)
                 && !from.equals(state.self);

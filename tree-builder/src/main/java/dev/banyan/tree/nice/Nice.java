@@ -106,7 +106,7 @@ public final class Nice implements TreeProtocol {
     private void contactsChanged(List<NodeId> contacts) {
         boolean sameRendezvous = !state.contacts.isEmpty()
                 && !contacts.isEmpty()
-                && state.contacts.get(0).equals(contacts.get(0));
+                && state.contacts.getFirst().equals(contacts.getFirst());
         state.contacts = contacts;
         if (!started && !contacts.isEmpty()) {
             started = true;

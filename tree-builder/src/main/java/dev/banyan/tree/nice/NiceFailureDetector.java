@@ -193,6 +193,7 @@ final class NiceFailureDetector {
         List<NodeId> members = new ArrayList<>(roster.members());
         members.remove(dead);
         boolean keepLeader = !roster.leader().equals(dead) || members.isEmpty();
-        return new ClusterRoster(roster.layer(), roster.term(), keepLeader ? roster.leader() : members.get(0), members);
+        return new ClusterRoster(
+                roster.layer(), roster.term(), keepLeader ? roster.leader() : members.getFirst(), members);
     }
 }

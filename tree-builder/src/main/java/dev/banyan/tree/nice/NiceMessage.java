@@ -303,7 +303,7 @@ public sealed interface NiceMessage extends TreeMessage {
             if (led.isEmpty() || led.size() > limits.maxLayers()) {
                 return false;
             }
-            int layer = led.get(0).layer();
+            int layer = led.getFirst().layer();
             for (ClusterRoster roster : led) {
                 if (!roster.isValid(limits) || roster.layer() != layer++) {
                     return false;

@@ -53,11 +53,11 @@ final class NiceState extends BuilderState {
     }
 
     Optional<NodeId> rendezvous() {
-        return contacts.isEmpty() ? Optional.empty() : Optional.of(contacts.get(0));
+        return contacts.isEmpty() ? Optional.empty() : Optional.of(contacts.getFirst());
     }
 
     boolean isRendezvous() {
-        return !contacts.isEmpty() && contacts.get(0).equals(self);
+        return !contacts.isEmpty() && contacts.getFirst().equals(self);
     }
 
     int topLayer() {
@@ -85,7 +85,7 @@ final class NiceState extends BuilderState {
     /** Discards the clusters of the given layer and all layers above it, without notifying their members. */
     void dropLayersFrom(int layer) {
         while (layers.size() > layer) {
-            layers.remove(layers.size() - 1);
+            layers.removeLast();
             offersDue = true;
         }
     }

@@ -83,7 +83,7 @@ final class Rendezvous {
         }
         if (standInIndex > 0) {
             // Also poll the actual rendezvous, or both sides of a healed partition would keep their stand-ins.
-            state.send(state.contacts.get(0), new NiceMessage.PollRendezvous(top.layer, top.term));
+            state.send(state.contacts.getFirst(), new NiceMessage.PollRendezvous(top.layer, top.term));
         }
     }
 

@@ -147,7 +147,7 @@ final class Plan {
         for (int member : planned.roster().members()) {
             int parent = planned.parent(STRIPE, member);
             if (parent != Forest.NONE) {
-                children.computeIfAbsent(parent, p -> new ArrayList<>()).add(member);
+                children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(member);
             }
         }
     }

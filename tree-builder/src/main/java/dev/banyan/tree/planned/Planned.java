@@ -107,7 +107,7 @@ public final class Planned implements TreeProtocol {
             return;
         }
         peers.forget(gone);
-        placement.setPlanner(contacts.get(0));
+        placement.setPlanner(contacts.getFirst());
         planner.contactsChanged(gone);
         if (!started) {
             started = true;

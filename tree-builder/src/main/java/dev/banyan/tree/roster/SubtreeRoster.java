@@ -223,7 +223,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             memberRecord
                     .parent()
                     .ifPresent(parent -> byReportedParent
-                            .computeIfAbsent(parent, p -> new ArrayList<>())
+                            .computeIfAbsent(parent, _ -> new ArrayList<>())
                             .add(memberRecord));
         }
         memberRecords.forEach(this::markSubtreeMissing);
@@ -349,7 +349,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             if (known != null) {
                 unlinkFromParent(known);
             }
-            byParent.computeIfAbsent(now.parent(), p -> new LinkedHashSet<>()).add(node);
+            byParent.computeIfAbsent(now.parent(), _ -> new LinkedHashSet<>()).add(node);
         }
         if (known != null) {
             addToBranchSize(known.via(), -1);

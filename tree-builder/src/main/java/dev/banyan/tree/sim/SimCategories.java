@@ -20,6 +20,6 @@ public record SimCategories(List<String> names, ToIntFunction<Object> indexOf) {
 
     /** Returns a classification with one category for all messages. */
     public static SimCategories single() {
-        return new SimCategories(List.of("all"), message -> 0);
+        return new SimCategories(List.of("all"), _ -> 0);
     }
 }

@@ -20,7 +20,7 @@ public final class MemberTree {
 
     /** Adds a member. Add each member only once; the order does not matter. */
     public void add(Member member, NodeId parent) {
-        children.computeIfAbsent(parent, node -> new ArrayList<>()).add(member);
+        children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(member);
     }
 
     Member root() {

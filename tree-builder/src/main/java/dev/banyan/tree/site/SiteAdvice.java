@@ -136,7 +136,7 @@ public final class SiteAdvice {
 
     private void addParent(PossibleParent parent, List<String> keys) {
         for (String key : keys) {
-            Scope scope = scopes.computeIfAbsent(key, absent -> new Scope());
+            Scope scope = scopes.computeIfAbsent(key, _ -> new Scope());
             scope.parents.add(parent);
             scope.open.add(parent);
         }

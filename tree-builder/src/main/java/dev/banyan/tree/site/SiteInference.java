@@ -124,7 +124,7 @@ public final class SiteInference {
         landmarks.retainAll(tops.keySet());
         measuring.addAll(landmarks);
         times.keySet().retainAll(measuring);
-        measuring.forEach(member -> times.computeIfAbsent(member, absent -> new LinkedHashMap<>())
+        measuring.forEach(member -> times.computeIfAbsent(member, _ -> new LinkedHashMap<>())
                 .keySet()
                 .retainAll(landmarks));
         dropNearLandmarks();
@@ -210,7 +210,7 @@ public final class SiteInference {
         for (Member member : members) {
             landmarkOfTop
                     .computeIfAbsent(tops.getOrDefault(member.id(), member.id()), this::landmarkOf)
-                    .ifPresent(landmark -> clusters.computeIfAbsent(landmark, absent -> new ArrayList<>())
+                    .ifPresent(landmark -> clusters.computeIfAbsent(landmark, _ -> new ArrayList<>())
                             .add(member));
         }
         Map<NodeId, Site> sites = new LinkedHashMap<>();
@@ -271,7 +271,7 @@ public final class SiteInference {
         for (Member member : members) {
             Site site = sites.getOrDefault(member.id(), Site.NONE);
             if (!member.siteOrNone().isLabelled() && !site.equals(member.siteOrNone())) {
-                changes.computeIfAbsent(site, absent -> new ArrayList<>()).add(member.id());
+                changes.computeIfAbsent(site, _ -> new ArrayList<>()).add(member.id());
             }
         }
         List<SiteMessage> messages = new ArrayList<>();

@@ -112,7 +112,7 @@ public final class MatrixFile {
     }
 
     private LatencyMatrix matrix() {
-        Line first = lines.get(0);
+        Line first = lines.getFirst();
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
         int height = (int) lines.stream().filter(line -> line.filledCount() > 0).count();
         boolean hasHeaderText = first.anyCell(1, cell -> !millis.isValue(cell));
@@ -166,8 +166,8 @@ public final class MatrixFile {
      */
     private List<Line> rowsByPosition(List<String> names, List<Line> values) {
         List<Line> rows = new ArrayList<>(values);
-        while (rows.size() > names.size() && isBlank(rows.get(rows.size() - 1))) {
-            rows.remove(rows.size() - 1);
+        while (rows.size() > names.size() && isBlank(rows.getLast())) {
+            rows.removeLast();
         }
         if (rows.size() > names.size()) {
             rows.removeIf(this::isBlank);
@@ -182,7 +182,7 @@ public final class MatrixFile {
         }
         if (rows.size() < names.size()) {
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
-                    + " lines of values; each name needs one line. The last name is '" + names.get(names.size() - 1)
+                    + " lines of values; each name needs one line. The last name is '" + names.getLast()
                     + "'");
         }
         requireOrder(names, rows);
@@ -206,8 +206,9 @@ public final class MatrixFile {
             }
         }
         if (misorderedRows * 2 > rows.size()) {
-            throw new IllegalArgumentException(source + ": columns and lines are in a different order (" + names.get(0)
-                    + " would be " + rows.get(0).cell(0) + " ms from itself); start each line with its name");
+            throw new IllegalArgumentException(
+                    source + ": columns and lines are in a different order (" + names.getFirst() + " would be "
+                            + rows.getFirst().cell(0) + " ms from itself); start each line with its name");
         }
     }
 

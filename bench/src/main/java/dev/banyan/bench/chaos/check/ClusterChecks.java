@@ -45,7 +45,7 @@ final class ClusterChecks {
                 .toList();
         findings.eventually(
                 Promise.M1, views.size() == history.nodes().size(), () -> "not all nodes respond after the faults");
-        views.forEach(view -> checkOneTree(view, views.get(0)));
+        views.forEach(view -> checkOneTree(view, views.getFirst()));
         history.succeeded(Revoked.class).forEach(revoke -> checkRevocation(revoke, views));
         checkSlowLinks();
         features.forEach(this::checkProgress);
@@ -121,7 +121,7 @@ final class ClusterChecks {
     private void checkProgress(Feature feature) {
         List<Event<Operation>> operations = history.operations(feature);
         long healedAt = history.healedAt();
-        Optional<Event<Operation>> last = operations.stream().reduce((a, b) -> b);
+        Optional<Event<Operation>> last = operations.stream().reduce((_, b) -> b);
         findings.always(
                 Promise.L1,
                 operations.stream()

@@ -121,7 +121,7 @@ final class DeploymentChecks {
     /** Checks that a member reported as current had the version (D2). A command from across a partition may replace it at once. */
     private void checkCurrent(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
-                reads(name, member).filter(read -> read.end() < command.start()).reduce((a, b) -> b);
+                reads(name, member).filter(read -> read.end() < command.start()).reduce((_, b) -> b);
         Optional<Event<Read>> after = reads(name, member)
                 .filter(read -> read.start() >= command.end())
                 .findFirst();
@@ -161,7 +161,7 @@ final class DeploymentChecks {
             return;
         }
         boolean deployed = !history.succeeded(Deployed.class).isEmpty();
-        Event<Rollout> first = views.get(0);
+        Event<Rollout> first = views.getFirst();
         for (Event<Rollout> view : views) {
             findings.eventually(
                     Promise.D3,
@@ -188,7 +188,7 @@ final class DeploymentChecks {
 
     private void checkFinalState(Event<Rollout> view, String member, Target target) {
         String name = view.fact().name();
-        Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
+        Optional<Event<Read>> read = reads(name, member).reduce((_, b) -> b);
         int running = read.map(event -> event.fact().copy().version()).orElse(Copy.ABSENT);
         boolean truthful =
                 !Set.of("CURRENT", "DRIFTED").contains(target.state()) || running == version(target.versionId());

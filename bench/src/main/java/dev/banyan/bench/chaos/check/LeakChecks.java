@@ -28,7 +28,7 @@ final class LeakChecks {
 
     void run() {
         history.byNode(Usage.class).forEach((node, samples) -> {
-            if (samples.get(samples.size() - 1).end() - samples.get(0).start() >= SPAN_MIN.toMillis()) {
+            if (samples.getLast().end() - samples.getFirst().start() >= SPAN_MIN.toMillis()) {
                 for (Resource resource : Resource.values()) {
                     checkGrowth(node, resource, samples.subList(samples.size() / 3, samples.size()));
                 }
@@ -51,8 +51,8 @@ final class LeakChecks {
                 Promise.R1,
                 late - early <= Math.max(toleratedGrowth(resource), early * GROWTH_PERCENT_MAX / 100),
                 () -> resource + " of " + node + " grew from " + early + " to " + late,
-                samples.get(0),
-                samples.get(samples.size() - 1));
+                samples.getFirst(),
+                samples.getLast());
     }
 
     private static long toleratedGrowth(Resource resource) {

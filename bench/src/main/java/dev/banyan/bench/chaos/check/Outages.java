@@ -43,7 +43,7 @@ final class Outages {
     private final Map<Set<String>, List<Span>> disturbances = new HashMap<>();
 
     Outages(History history) {
-        this(history, kind -> true);
+        this(history, _ -> true);
     }
 
     /** Considers only some kinds of faults, but all stops, upgrades and revocations. */

@@ -112,7 +112,7 @@ final class StateChecks {
                         run);
             }
         });
-        history.last(Asked.class, query -> true)
+        history.last(Asked.class, _ -> true)
                 .ifPresent(query -> findings.eventually(
                         Promise.L1,
                         query.fact().answers().keySet().containsAll(history.nodes()),

@@ -237,7 +237,7 @@ final class TopicChecks {
                         () -> "the durable name on " + node + " never received message " + (message.index() + 1)
                                 + " of batch " + message.batch(),
                         batch,
-                        named.get(named.size() - 1).opened()));
+                        named.getLast().opened()));
     }
 
     /**

@@ -46,7 +46,7 @@ final class VersionChecks {
         order = new WriteOrder(history);
         outages = new Outages(history);
         for (Event<Held> event : history.all(Held.class)) {
-            held.computeIfAbsent(new Replica(event.node(), event.fact().name()), replica -> new ArrayList<>())
+            held.computeIfAbsent(new Replica(event.node(), event.fact().name()), _ -> new ArrayList<>())
                     .add(event);
         }
         history.all(Consumed.class)
@@ -142,7 +142,7 @@ final class VersionChecks {
         Event<Held> worst = later.stream()
                 .filter(event -> isOlder(event, write))
                 .findFirst()
-                .orElse(later.get(0));
+                .orElse(later.getFirst());
         findings.always(
                 write.fact() instanceof Pushed ? Promise.I2 : Promise.F2,
                 !isOlder(worst, write),
@@ -207,8 +207,7 @@ final class VersionChecks {
                 continue;
             }
             List<Event<Held>> events = heldAt(replica);
-            Optional<Event<Held>> last =
-                    events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
+            Optional<Event<Held>> last = events.isEmpty() ? Optional.empty() : Optional.of(events.getLast());
             findings.eventually(
                     image ? Promise.I3 : Promise.F5,
                     last.isPresent()

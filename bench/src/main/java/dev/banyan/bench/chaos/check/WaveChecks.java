@@ -123,6 +123,6 @@ final class WaveChecks {
     }
 
     private static Set<String> members(Map<Integer, Set<String>> byVersion, int version) {
-        return byVersion.computeIfAbsent(version, key -> new TreeSet<>());
+        return byVersion.computeIfAbsent(version, _ -> new TreeSet<>());
     }
 }

@@ -131,7 +131,7 @@ public final class Cluster {
 
     /** Returns the nodes that send files, deploy, push images, and store the durable topics: two core nodes and an edge node. */
     public List<Node> writers() {
-        return List.of(nodes.get(0), nodes.get(1), nodes.get(nodes.size() - 1));
+        return List.of(nodes.get(0), nodes.get(1), nodes.getLast());
     }
 
     /** Returns the names of the permanent nodes that {@link #ALL} or one of the {@link #STAGES} selects. */
@@ -208,7 +208,7 @@ public final class Cluster {
     }
 
     private void enrolAndStart(Node node, List<String> command) throws IOException {
-        requireSuccess(node, command.get(0), enrol(node, command, List.of(ALL, stage(node))));
+        requireSuccess(node, command.getFirst(), enrol(node, command, List.of(ALL, stage(node))));
         Files.writeString(node.launcher().configFile(), settings(node), StandardOpenOption.APPEND);
         node.disk().sync();
         node.start();

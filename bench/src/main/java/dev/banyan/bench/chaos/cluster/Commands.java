@@ -30,7 +30,7 @@ final class Commands {
             Path out = Files.createTempFile(scratch, "stdout", "");
             Path err = Files.createTempFile(scratch, "stderr", "");
             ChildProcess process = new ChildProcess(
-                    command.get(0),
+                    command.getFirst(),
                     ChildProcess.isolated(command)
                             .directory(scratch.toFile())
                             .redirectOutput(out.toFile())

@@ -93,13 +93,13 @@ public final class FaultInjector {
             case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
             case SLOW_LINK ->
                 slowLink(
-                        nodes.get(0).host(),
+                        nodes.getFirst().host(),
                         length,
                         SLOW_KILOBITS_PER_SECOND.get(random.nextInt(SLOW_KILOBITS_PER_SECOND.size())));
-            case DISK_FULL -> fillDisk(nodes.get(0), length, random.nextBoolean());
+            case DISK_FULL -> fillDisk(nodes.getFirst(), length, random.nextBoolean());
             case CLOCK_JUMP ->
                 jumpClock(
-                        nodes.get(0),
+                        nodes.getFirst(),
                         length,
                         CLOCK_OFFSETS
                                 .get(random.nextInt(CLOCK_OFFSETS.size()))

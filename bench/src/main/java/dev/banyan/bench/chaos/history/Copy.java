@@ -36,6 +36,6 @@ public record Copy(int version, List<Defect> defects) {
     @Override
     public String toString() {
         String name = version == ABSENT ? "nothing" : version == UNKNOWN ? "unknown content" : "v" + version;
-        return intact() ? name : name + " (" + defects.get(0).description() + ")";
+        return intact() ? name : name + " (" + defects.getFirst().description() + ")";
     }
 }

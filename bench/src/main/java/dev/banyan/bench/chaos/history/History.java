@@ -79,12 +79,12 @@ public final class History {
 
     /** Returns the time at which the faults ended; {@link Long#MAX_VALUE} if they have not. */
     public long healedAt() {
-        return last(Incident.Healed.class, event -> true).map(Event::end).orElse(Long.MAX_VALUE);
+        return last(Incident.Healed.class, _ -> true).map(Event::end).orElse(Long.MAX_VALUE);
     }
 
     /** Returns the time of the last event; 0 if there is none. */
     public long endedAt() {
-        return events.isEmpty() ? 0 : events.get(events.size() - 1).end();
+        return events.isEmpty() ? 0 : events.getLast().end();
     }
 
     /** Returns whether a node's process ended in an interval. */

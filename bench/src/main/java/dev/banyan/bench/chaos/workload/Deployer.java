@@ -158,7 +158,7 @@ final class Deployer extends Workload {
     void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
             prepareNextVersion(broken);
-            deploy(clients.oneOf(clients.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));
+            deploy(clients.oneOf(clients.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.getFirst());
         }
     }
 

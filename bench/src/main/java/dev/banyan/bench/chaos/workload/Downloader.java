@@ -133,7 +133,7 @@ final class Downloader extends Workload {
             if (holders.contains(node) && !mayBeEvicted()) {
                 fetchByApi(node, CACHED, Optional.of(digest(CACHED)), true);
             }
-            fetchByApi(node, FILES.get(0), Optional.empty(), false);
+            fetchByApi(node, FILES.getFirst(), Optional.empty(), false);
         }
     }
 

@@ -89,7 +89,7 @@ final class ReceivedFiles {
     private void read(Node node, Content content, boolean always) throws IOException {
         node.disk().whileMounted(() -> {
             ReadState state = seen.computeIfAbsent(
-                    node.name(), name -> new ReadState(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
+                    node.name(), _ -> new ReadState(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
             readHookLog(node, state);
             Path path = node.receiveDirectory().resolve(content.name());
             long start = recorder.now();

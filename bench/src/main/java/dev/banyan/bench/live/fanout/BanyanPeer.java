@@ -56,7 +56,7 @@ public class BanyanPeer implements Peer {
             // itself, so they are ignored here.
             Await.result(
                     own.topic()
-                            .onMessageInEventLoop(SubscribeOptions.latest(), this::received, gap -> {})
+                            .onMessageInEventLoop(SubscribeOptions.latest(), this::received, _ -> {})
                             .ready(),
                     "subscribing");
         }

@@ -43,7 +43,7 @@ public final class FanoutBench {
         present.forEach(contestant ->
                 contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
         Optional<HostNetwork> network =
-                options.linkRate().map(rate -> new HostNetwork(options.subscribers() + 1, host -> rate, Duration.ZERO));
+                options.linkRate().map(rate -> new HostNetwork(options.subscribers() + 1, _ -> rate, Duration.ZERO));
         BenchHosts hosts = network.isPresent() ? network.get() : BenchHosts.LOOPBACK;
         try {
             for (int round = 1; round <= options.rounds(); round++) {
@@ -52,7 +52,7 @@ public final class FanoutBench {
                             turns.values().stream().mapToInt(List::size).sum(),
                             options.rounds() * present.size(),
                             contestant.label() + ", round " + round);
-                    List<@Nullable FanoutTurn> own = turns.computeIfAbsent(contestant, any -> new ArrayList<>());
+                    List<@Nullable FanoutTurn> own = turns.computeIfAbsent(contestant, _ -> new ArrayList<>());
                     boolean tried = !isGivenUp(own);
                     own.add(tried ? turn(contestant, hosts) : null);
                     if (tried && isGivenUp(own) && round < options.rounds()) {
@@ -104,7 +104,7 @@ public final class FanoutBench {
                 throw e;
             }
             watcher.note(contestant.label() + " failed: " + e.getMessage());
-            failures.computeIfAbsent(contestant, any -> new ArrayList<>()).add(String.valueOf(e.getMessage()));
+            failures.computeIfAbsent(contestant, _ -> new ArrayList<>()).add(String.valueOf(e.getMessage()));
             closeCrew(contestant);
             return null;
         }

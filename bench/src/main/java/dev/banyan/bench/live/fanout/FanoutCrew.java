@@ -57,7 +57,7 @@ final class FanoutCrew implements AutoCloseable {
     }
 
     private Worker<PeerHost> publisher() {
-        return workers.get(0);
+        return workers.getFirst();
     }
 
     private List<Worker<PeerHost>> subscribers() {
@@ -83,11 +83,11 @@ final class FanoutCrew implements AutoCloseable {
         for (int i = 0; i < workers.size(); i++) {
             JsonNode publisherContact = i == 0 || contestant.opensConcurrently()
                     ? null
-                    : awaitOpened(opening.get(0)).contact();
+                    : awaitOpened(opening.getFirst()).contact();
             opening.add(
                     open(i, publisherContact, authority == null ? Map.of() : authority.issue(BanyanPeer.nodeName(i))));
         }
-        busyWhenIdle = awaitOpened(opening.get(0)).busyWhenIdle();
+        busyWhenIdle = awaitOpened(opening.getFirst()).busyWhenIdle();
         List<JsonNode> contacts =
                 opening.stream().map(each -> awaitOpened(each).contact()).toList();
         Worker.runAll(workers, host -> host.peer().connect(contacts));
@@ -161,7 +161,7 @@ final class FanoutCrew implements AutoCloseable {
             boolean first) {
         double slowest = Double.MAX_VALUE;
         double startSeconds = 0;
-        double cpuSeconds = end.get(0).cpuSecondsSince(begin.get(0));
+        double cpuSeconds = end.getFirst().cpuSecondsSince(begin.getFirst());
         long deliveries = 0;
         List<String> latencies = new ArrayList<>();
         for (int i = 1; i < workers.size(); i++) {

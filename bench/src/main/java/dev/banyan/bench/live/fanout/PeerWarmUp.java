@@ -39,8 +39,8 @@ public final class PeerWarmUp {
         try (Peer publisher = Peer.create(rival.peerClass());
                 Peer subscriber = Peer.create(rival.peerClass())) {
             List<JsonNode> contacts = new ArrayList<>();
-            contacts.add(publisher.open(setup(0, directory), MissingNode.getInstance(), (buffer, offset) -> {}));
-            contacts.add(subscriber.open(setup(1, directory), contacts.get(0), (buffer, offset) -> {}));
+            contacts.add(publisher.open(setup(0, directory), MissingNode.getInstance(), (_, _) -> {}));
+            contacts.add(subscriber.open(setup(1, directory), contacts.getFirst(), (_, _) -> {}));
             subscriber.connect(contacts);
             publisher.connect(contacts);
             for (int i = 0; i < MESSAGES; i++) {

@@ -62,7 +62,7 @@ final class GetCases {
             nodes.add(node(index));
         }
         rounds.run("ranges", round -> {
-            double get = verifyOutput(testbed.timeCommand(nodes.get(0), "get", url("file-" + round), "-o", output));
+            double get = verifyOutput(testbed.timeCommand(nodes.getFirst(), "get", url("file-" + round), "-o", output));
             if (round > 0) {
                 rounds.record(
                         "get, 20 MB/s per connection (s)",

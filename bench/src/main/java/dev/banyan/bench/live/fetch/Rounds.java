@@ -44,7 +44,7 @@ final class Rounds {
 
     void record(String name, double banyan, String baselineName, double baseline) {
         if (number > 0) {
-            samples.computeIfAbsent(name, absent -> new ArrayList<>()).add(new Sample(baselineName, banyan, baseline));
+            samples.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Sample(baselineName, banyan, baseline));
         }
     }
 
@@ -52,7 +52,7 @@ final class Rounds {
         List<FetchReport.Row> rows = new ArrayList<>();
         samples.forEach((name, values) -> rows.add(new FetchReport.Row(
                 name,
-                values.get(0).baselineName(),
+                values.getFirst().baselineName(),
                 Summary.of(values, Sample::banyan, DIGITS),
                 Summary.of(values, Sample::baseline, DIGITS),
                 Summary.of(values, sample -> sample.banyan() / sample.baseline(), DIGITS))));

@@ -55,7 +55,7 @@ final class Testbed implements AutoCloseable {
         nodes.add(node);
         seeds = List.of(node.process().await("did not join", START_TIMEOUT, POLL_INTERVAL, node::controlAddress));
         node.process()
-                .awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> nodes.get(0).treeSize() >= nodes.size());
+                .awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> nodes.getFirst().treeSize() >= nodes.size());
         return node;
     }
 

@@ -45,7 +45,7 @@ public record CommandCost(double wallMillis, double cpuMillis) {
         if (all.size() < 4) {
             throw new BenchException("the shell reported no CPU times: " + output.strip());
         }
-        return seconds(all.get(all.size() - 2)) + seconds(all.get(all.size() - 1));
+        return seconds(all.get(all.size() - 2)) + seconds(all.getLast());
     }
 
     private static double seconds(MatchResult time) {

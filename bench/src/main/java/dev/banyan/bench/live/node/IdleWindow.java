@@ -45,7 +45,7 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     List<NodeCosts.Threads> busiestPools(Map<Long, String> names) {
         Map<String, List<ThreadCounters>> pools = new TreeMap<>();
         threads.forEach((thread, work) -> pools.computeIfAbsent(
-                        kind(names.getOrDefault(thread, UNKNOWN)), any -> new ArrayList<>())
+                        kind(names.getOrDefault(thread, UNKNOWN)), _ -> new ArrayList<>())
                 .add(work));
         return pools.entrySet().stream()
                 .map(kind -> figures(kind.getKey(), kind.getValue()))

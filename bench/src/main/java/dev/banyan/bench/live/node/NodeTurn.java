@@ -94,7 +94,7 @@ final class NodeTurn implements AutoCloseable {
         if (contestant == Contestant.EDGE) {
             return startNode(
                     name,
-                    NodeHandle.edgeSettings(nodes.get(0)
+                    NodeHandle.edgeSettings(nodes.getFirst()
                             .admin()
                             .getJson("/v1/status")
                             .path("dataAddress")
@@ -138,10 +138,10 @@ final class NodeTurn implements AutoCloseable {
         List<Long> resident = pids.stream()
                 .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
                 .toList();
-        long last = pids.get(pids.size() - 1);
+        long last = pids.getLast();
         boolean firstFoundedCluster = contestant != Contestant.EDGE;
         return new NodeCosts(
-                firstFoundedCluster ? Summary.round(members.get(0).startSeconds(), DIGITS) : null,
+                firstFoundedCluster ? Summary.round(members.getFirst().startSeconds(), DIGITS) : null,
                 summary(members.subList(firstFoundedCluster ? 1 : 0, members.size()).stream()
                         .map(Member::startSeconds)
                         .toList()),
@@ -162,7 +162,7 @@ final class NodeTurn implements AutoCloseable {
                         .flatMap(pid -> tools.clusterClasses(pid).stream())
                         .toList()),
                 summary(idle.stream().map(window -> window.threads().size()).toList()),
-                idle.isEmpty() ? List.of() : idle.get(idle.size() - 1).busiestPools(tools.threadNames(last)),
+                idle.isEmpty() ? List.of() : idle.getLast().busiestPools(tools.threadNames(last)),
                 List.of());
     }
 
@@ -174,7 +174,7 @@ final class NodeTurn implements AutoCloseable {
     Map<String, List<String>> commands() throws IOException {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         if (contestant == Contestant.BANYAN) {
-            StandaloneNode node = nodes.get(nodes.size() - 1);
+            StandaloneNode node = nodes.getLast();
             progress.accept("measuring status requests");
             commands.put("banyan status", node.launcher().command("status"));
             commands.put("curl", Shell.words(node.admin().curlCommand("/v1/status"), "--fail"));

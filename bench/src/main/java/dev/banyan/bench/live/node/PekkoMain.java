@@ -29,7 +29,7 @@ public final class PekkoMain {
                 Behaviors.<SelfUp>setup(context -> {
                     ActorRef<SelfUp> self = context.getSelf();
                     Cluster.get(context.getSystem()).subscriptions().tell(new Subscribe<>(self, SelfUp.class));
-                    return Behaviors.receiveMessage(message -> {
+                    return Behaviors.receiveMessage(_ -> {
                         up.countDown();
                         return Behaviors.same();
                     });

@@ -40,7 +40,7 @@ final class Subscribers {
                         node.join();
                         node.listen(
                                 SubscribeOptions.latest().withSlowPolicy(policy),
-                                delivery -> LockSupport.parkNanos(delayNanos));
+                                _ -> LockSupport.parkNanos(delayNanos));
                     });
         }
     }

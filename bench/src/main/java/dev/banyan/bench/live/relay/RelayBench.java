@@ -78,7 +78,7 @@ public final class RelayBench {
             for (Map.Entry<String, Chain> each : chains.entrySet()) {
                 progress(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
                 Chain chain = each.getValue();
-                List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), any -> new ArrayList<>());
+                List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), _ -> new ArrayList<>());
                 chain.whileSending(key.sizeBytes(), () -> own.add(measureTurn(chain)));
                 turnsDone++;
             }

@@ -168,7 +168,7 @@ public final class RepairBench {
                 () -> publisher.call(host -> host.publisher().nextNumber()),
                 number -> !Worker.callAll(subscribers, host -> host.awaitReached(number, LAG_MAX))
                         .contains(false),
-                number -> "some subscribers cannot keep up with " + options.perSecond()
+                _ -> "some subscribers cannot keep up with " + options.perSecond()
                         + " messages per second on this machine; lower --rate");
     }
 
@@ -228,7 +228,7 @@ public final class RepairBench {
         switch (options.fault()) {
             case KILL -> victim.process().kill();
             case FREEZE -> victim.process().freeze();
-            case CUT -> victim.run(host -> Connections.cutAll());
+            case CUT -> victim.run(_ -> Connections.cutAll());
         }
     }
 

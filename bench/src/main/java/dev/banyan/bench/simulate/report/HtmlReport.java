@@ -51,7 +51,7 @@ public final class HtmlReport {
     }
 
     private String stressExplanation() {
-        return runs.get(0).figures().pathHopsMean() == null
+        return runs.getFirst().figures().pathHopsMean() == null
                 ? "Stress: copies that a relaying member sends; no routers are modelled."
                 : "Stress: copies of a packet that cross a physical link, over the links that are used.";
     }
@@ -62,7 +62,7 @@ public final class HtmlReport {
             addSweepPlots(plots);
         }
         List<SimulationRun> largest = largest();
-        String of = sizeCount() > 1 ? ", " + largest.get(0).figures().members() + " members" : "";
+        String of = sizeCount() > 1 ? ", " + largest.getFirst().figures().members() + " members" : "";
         Plot stretch = new Plot("Stretch" + of, new Axis("stretch", true), new Axis("fraction of members", false));
         largest.forEach(run -> stretch.curve(treeLabel(run), run.curves().stretch()));
         largest.forEach(run -> stretch.curve(paperLabel(run), run.curves().plainStretch()));
@@ -73,9 +73,9 @@ public final class HtmlReport {
                 new Axis("mean delay along the tree (ms)", false));
         largest.forEach(run -> convergence.curve(treeLabel(run), run.curves().meanDelayMillis()));
         plots.add(convergence);
-        if (largest.get(0).figures().faults() != null) {
+        if (largest.getFirst().figures().faults() != null) {
             Plot delivery = new Plot(
-                    "Delivery during " + largest.get(0).figures().scenario() + of,
+                    "Delivery during " + largest.getFirst().figures().scenario() + of,
                     new Axis("virtual send time (s)", false),
                     new Axis("fraction of members reached", false));
             largest.forEach(run -> delivery.curve(treeLabel(run), run.curves().delivery()));
@@ -102,7 +102,7 @@ public final class HtmlReport {
                 "copies",
                 SimulationMetrics::outDegreeMax,
                 PathMetrics::outDegreeMax,
-                mesh -> null));
+                _ -> null));
         plots.add(versusMembers(
                 "Stretch, 90th percentile",
                 "stretch",
@@ -167,7 +167,7 @@ public final class HtmlReport {
 
     /** The runs of the largest group, one of each protocol. */
     private List<SimulationRun> largest() {
-        int most = runs.get(runs.size() - 1).figures().members();
+        int most = runs.getLast().figures().members();
         return runs.stream().filter(run -> run.figures().members() == most).toList();
     }
 

@@ -38,7 +38,7 @@ public final class Lanes {
      * @param colour an index of the legend
      */
     public void add(String lane, int colour, double from, double to, String description) {
-        lanes.computeIfAbsent(lane, name -> new ArrayList<>()).add(new Bar(colour, from, to, description));
+        lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(new Bar(colour, from, to, description));
         end = Math.max(end, to);
     }
 

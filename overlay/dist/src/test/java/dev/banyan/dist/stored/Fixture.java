@@ -83,7 +83,7 @@ final class Fixture {
     /** Replaces the directory and the ports of the recording. */
     String relocated(String text) {
         return PORT.matcher(text.replace(recordedRoot, root.toString()))
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> FreePorts.next())
+                .replaceAll(port -> ports.computeIfAbsent(port.group(), _ -> FreePorts.next())
                         .toString());
     }
 

@@ -69,7 +69,7 @@ public final class Authenticator {
      * UnauthenticatedException}, or with an {@link IssuerUnavailableException}.
      */
     public CompletionStage<Session> openSession(String name, String jwt) {
-        return CompletableFuture.completedStage(name).thenCompose(same -> {
+        return CompletableFuture.completedStage(name).thenCompose(_ -> {
             Grant grant = grant(name).filter(found -> found.oidc() != null).orElseThrow(() -> grantRemoved(name));
             requireUnexpired(Caller.of(grant));
             return idTokens.verify(grant, jwt).thenApply(claims -> {

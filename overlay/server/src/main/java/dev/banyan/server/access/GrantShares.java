@@ -34,6 +34,6 @@ public final class GrantShares {
     }
 
     public synchronized void release(String grant, long amount) {
-        usedByGrant.computeIfPresent(grant, (key, before) -> before == amount ? null : before - amount);
+        usedByGrant.computeIfPresent(grant, (_, before) -> before == amount ? null : before - amount);
     }
 }

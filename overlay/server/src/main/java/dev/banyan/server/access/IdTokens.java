@@ -115,9 +115,9 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     private static Optional<JWTClaimsSet> claimsIfSigned(SignedJWT token, JWKSet keys) {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
-        processor.setJWSTypeVerifier((type, context) -> {});
+        processor.setJWSTypeVerifier((_, _) -> {});
         // The claims are checked afterwards, so that a refusal can name the claim.
-        processor.setJWTClaimsSetVerifier((claims, context) -> {});
+        processor.setJWTClaimsSetVerifier((_, _) -> {});
         try {
             if (!EDDSA_ALGORITHMS.contains(token.getHeader().getAlgorithm())) {
                 return Optional.of(processor.process(token, null));

@@ -91,7 +91,7 @@ public final class IssuerKeys {
         }
 
         synchronized Optional<JWKSet> cached(Duration ageMax) {
-            return Optional.ofNullable(keys).filter(known -> since(downloadedAt).compareTo(ageMax) < 0);
+            return Optional.ofNullable(keys).filter(_ -> since(downloadedAt).compareTo(ageMax) < 0);
         }
 
         synchronized CompletionStage<JWKSet> download() {

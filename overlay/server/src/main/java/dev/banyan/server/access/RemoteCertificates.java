@@ -84,7 +84,7 @@ public final class RemoteCertificates {
     /** Returns the last certificate of each chain, which standard clients must trust. */
     public List<X509Certificate> authorities() {
         return Stream.concat(Stream.of(defaultSigner), nodeSigner.stream())
-                .map(signer -> signer.chain().get(signer.chain().size() - 1))
+                .map(signer -> signer.chain().getLast())
                 .toList();
     }
 

@@ -14,7 +14,7 @@ public final class OptionalSavings {
     /** Completes with the report that has the savings, or else with {@code plain}. */
     public static <R> CompletionStage<R> orElse(CompletionStage<R> withSavings, R plain) {
         return withSavings
-                .exceptionally(failure -> plain)
+                .exceptionally(_ -> plain)
                 .toCompletableFuture()
                 .completeOnTimeout(plain, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -313,7 +313,7 @@ public final class Console {
 
     private Progress progress(String task, long total, LongFunction<String> amount) {
         if (!features.errTerminal()) {
-            return done -> {};
+            return _ -> {};
         }
         progressShown = true;
         return new ProgressLine(

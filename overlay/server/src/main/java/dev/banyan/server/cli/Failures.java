@@ -135,7 +135,7 @@ public final class Failures {
             return Optional.empty();
         }
         int index =
-                Arrays.asList(arguments).lastIndexOf(unmatched.getUnmatched().get(0));
+                Arrays.asList(arguments).lastIndexOf(unmatched.getUnmatched().getFirst());
         return index < 2
                 ? Optional.empty()
                 : Optional.ofNullable(error.getCommandLine()
@@ -153,18 +153,18 @@ public final class Failures {
             return Optional.empty();
         }
         List<String> words = unmatched.getUnmatched();
-        CommandLine noun = root.getSubcommands().get(words.get(0).replaceFirst("s$", ""));
+        CommandLine noun = root.getSubcommands().get(words.getFirst().replaceFirst("s$", ""));
         if (noun == null) {
             return Optional.empty();
         }
         Function<String, Optional<String>> verb =
                 word -> Optional.ofNullable(noun.getSubcommands().get(word))
                         .map(command -> "'" + command.getCommandSpec().qualifiedName() + "'");
-        String plural = root.getCommandName() + " " + words.get(0);
+        String plural = root.getCommandName() + " " + words.getFirst();
         return words.stream()
                 .flatMap(word -> correction(plural, word).or(() -> verb.apply(word)).stream())
                 .findFirst()
-                .or(() -> correction(root.getCommandName(), words.get(0)))
+                .or(() -> correction(root.getCommandName(), words.getFirst()))
                 .or(() -> verb.apply("list"));
     }
 
@@ -192,14 +192,14 @@ public final class Failures {
             return Optional.empty();
         }
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        return correction(command, unmatched.getUnmatched().get(0))
+        return correction(command, unmatched.getUnmatched().getFirst())
                 .or(() -> unmatched.getSuggestions().stream().findFirst().map(name -> "'" + name + "'"))
                 .or(() -> similarOption(unmatched));
     }
 
     /** Suggests an option with the same prefix if picocli has no suggestion. */
     private static Optional<String> similarOption(UnmatchedArgumentException unmatched) {
-        String typed = unmatched.getUnmatched().get(0);
+        String typed = unmatched.getUnmatched().getFirst();
         CommandLine command = unmatched.getCommandLine();
         return command.getCommandSpec().optionsMap().keySet().stream()
                 .filter(name -> name.startsWith("--") && typed.length() > 3 && name.startsWith(typed.substring(0, 4)))

@@ -15,7 +15,7 @@ public final class Interruptible {
     public static <T> T await(Signals signals, String message, Supplier<T> wait) {
         AtomicInteger signal = new AtomicInteger();
         Thread waiting = Thread.currentThread();
-        signals.redirect(new FirstSignal(signals, System::nanoTime, (name, number) -> {
+        signals.redirect(new FirstSignal(signals, System::nanoTime, (_, number) -> {
             signal.set(number);
             waiting.interrupt();
         }));

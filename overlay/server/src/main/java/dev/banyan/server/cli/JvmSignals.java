@@ -34,7 +34,7 @@ public final class JvmSignals implements Signals {
         Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
         Object signal = signalType.getConstructor(String.class).newInstance(name);
         int number = (int) signalType.getMethod("getNumber").invoke(signal);
-        InvocationHandler onSignal = (proxy, method, arguments) -> {
+        InvocationHandler onSignal = (_, method, arguments) -> {
             if (method.getDeclaringClass() == Object.class) {
                 return method.invoke(receiver, arguments);
             }

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 public final class LeaveOnSignal extends FirstSignal {
     /** Creates a receiver that passes the name of the first signal to {@code leave}, on the signal's thread. */
     public LeaveOnSignal(Signals signals, Console console, LongSupplier nanoClock, Consumer<String> leave) {
-        super(signals, nanoClock, (name, number) -> {
+        super(signals, nanoClock, (name, _) -> {
             console.note("banyan: " + name + ": leaving gracefully; a second signal stops immediately");
             leave.accept(name);
         });

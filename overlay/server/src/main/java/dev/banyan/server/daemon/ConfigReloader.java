@@ -108,7 +108,7 @@ final class ConfigReloader {
                 Stream.concat(changes(reloadable, next).stream(), topicTokens.replace(tokens).stream())
                         .toList(),
                 changes(needRestart, next),
-                certificates.flatMap(reloadedWatch -> node.certificateStatus()).orElse(null));
+                certificates.flatMap(_ -> node.certificateStatus()).orElse(null));
         current.keySet().removeAll(reloadable);
         next.forEach((key, value) -> {
             if (reloadable.contains(key)) {

@@ -32,12 +32,12 @@ final class HealthProbe {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
         }
-        node.cluster().whenComplete((cluster, failure) -> {
+        node.cluster().whenComplete((cluster, _) -> {
             if (cluster != null) {
                 if (!readiness.hasArrived() || cluster.state() != ClusterView.State.MEMBER) {
                     // Update Readiness now, so that its state does not depend on how often clients request health
                     // checks.
-                    var unused = check();
+                    var _ = check();
                 }
             }
             CompletableFuture.delayedExecutor(POLL_SECONDS, TimeUnit.SECONDS).execute(this::pollUntilStopped);

@@ -45,61 +45,85 @@ final class JournalEntries {
 
     /** Converts one event. Returns empty for events that the log omits, such as changes deeper in the subtree. */
     static Optional<JournalEntry> of(OverlayEvent event) {
-        if (event instanceof OverlayEvent.ParentChanged e) {
-            return Optional.of(new JournalEntry(
-                    e.at().toString(),
-                    "PARENT_CHANGED",
-                    e.from().orElse(null),
-                    e.to().orElse(null),
-                    e.cause(),
-                    PlacementText.of(e),
-                    JsonNumbers.millis(e.rtt()),
-                    JsonNumbers.millis(e.delayToRoot()),
-                    JsonNumbers.millis(e.detached()),
-                    e.reason().map(JournalEntries::reason).orElse(null)));
-        } else if (event instanceof OverlayEvent.Orphaned e) {
-            return entry(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
-        } else if (event instanceof OverlayEvent.ChildAttached e) {
-            return entry(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
-        } else if (event instanceof OverlayEvent.ChildDetached e) {
-            return entry(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
-        } else if (event instanceof OverlayEvent.ChildSuspected e) {
-            return entry(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
-        } else if (event instanceof OverlayEvent.RootChanged e) {
-            return entry(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
-        } else if (event instanceof OverlayEvent.TreeImpaired e) {
-            return entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
-        } else if (event instanceof OverlayEvent.ReceiverDemoted e) {
-            return stallEntry(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
-        } else if (event instanceof OverlayEvent.ReceiverBlocks e) {
-            return stallEntry(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
-        } else if (event instanceof OverlayEvent.SubscriberCut e) {
-            return entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
-        } else if (event instanceof OverlayEvent.DemotedHere e) {
-            return entry(
-                    e.at(), "DEMOTED_HERE", e.neighbour(), null, null, "topic " + e.topic() + " of " + e.publisher());
-        } else if (event instanceof OverlayEvent.LiveRefused e) {
-            return entry(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
-        } else if (event instanceof OverlayEvent.Missed e) {
-            return entry(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
-        } else if (event instanceof OverlayEvent.ControlLost e) {
-            return entry(e.at(), "CONTROL_LOST", null, null, null, e.cause());
-        } else if (event instanceof OverlayEvent.GroupRebuilt e) {
-            return entry(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
-        } else if (event instanceof OverlayEvent.ControlRestored e) {
-            return Optional.of(new JournalEntry(
-                    e.at().toString(),
-                    "CONTROL_RESTORED",
-                    null,
-                    null,
-                    null,
-                    e.members() + " members",
-                    null,
-                    null,
-                    JsonNumbers.millis(e.absence()),
-                    null));
+        switch (event) {
+            case OverlayEvent.ParentChanged e -> {
+                return Optional.of(new JournalEntry(
+                        e.at().toString(),
+                        "PARENT_CHANGED",
+                        e.from().orElse(null),
+                        e.to().orElse(null),
+                        e.cause(),
+                        PlacementText.of(e),
+                        JsonNumbers.millis(e.rtt()),
+                        JsonNumbers.millis(e.delayToRoot()),
+                        JsonNumbers.millis(e.detached()),
+                        e.reason().map(JournalEntries::reason).orElse(null)));
+            }
+            case OverlayEvent.Orphaned e -> {
+                return entry(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
+            }
+            case OverlayEvent.ChildAttached e -> {
+                return entry(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
+            }
+            case OverlayEvent.ChildDetached e -> {
+                return entry(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
+            }
+            case OverlayEvent.ChildSuspected e -> {
+                return entry(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
+            }
+            case OverlayEvent.RootChanged e -> {
+                return entry(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
+            }
+            case OverlayEvent.TreeImpaired e -> {
+                return entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
+            }
+            case OverlayEvent.ReceiverDemoted e -> {
+                return stallEntry(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            }
+            case OverlayEvent.ReceiverBlocks e -> {
+                return stallEntry(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            }
+            case OverlayEvent.SubscriberCut e -> {
+                return entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
+            }
+            case OverlayEvent.DemotedHere e -> {
+                return entry(
+                        e.at(),
+                        "DEMOTED_HERE",
+                        e.neighbour(),
+                        null,
+                        null,
+                        "topic " + e.topic() + " of " + e.publisher());
+            }
+            case OverlayEvent.LiveRefused e -> {
+                return entry(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
+            }
+            case OverlayEvent.Missed e -> {
+                return entry(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
+            }
+            case OverlayEvent.ControlLost e -> {
+                return entry(e.at(), "CONTROL_LOST", null, null, null, e.cause());
+            }
+            case OverlayEvent.GroupRebuilt e -> {
+                return entry(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
+            }
+            case OverlayEvent.ControlRestored e -> {
+                return Optional.of(new JournalEntry(
+                        e.at().toString(),
+                        "CONTROL_RESTORED",
+                        null,
+                        null,
+                        null,
+                        e.members() + " members",
+                        null,
+                        null,
+                        JsonNumbers.millis(e.absence()),
+                        null));
+            }
+            default -> {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
     }
 
     private static JournalEntry.Reason reason(PlaceReason reason) {

@@ -168,7 +168,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<Health> liveness() {
-        return node.cluster().thenApply(any -> new Health(true, List.of()));
+        return node.cluster().thenApply(_ -> new Health(true, List.of()));
     }
 
     /** Runs on its own thread, because it reads files and tests certificates. */

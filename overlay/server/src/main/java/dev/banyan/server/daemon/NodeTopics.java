@@ -76,9 +76,8 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
     @Override
     public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
-        return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
-                        (materializer, attributes) -> publishingFlow(open, options, requirement))
-                .mapMaterializedValue(opened -> NotUsed.getInstance());
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((_, _) -> publishingFlow(open, options, requirement))
+                .mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
     private Flow<byte[], Receipt, NotUsed> publishingFlow(
@@ -91,7 +90,7 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
             return requirement.minMembers() == 0
                     ? publisher.flow()
                     : Flow.<byte[]>create()
-                            .mapAsync(1, value -> subscribed.thenApply(done -> value))
+                            .mapAsync(1, value -> subscribed.thenApply(_ -> value))
                             .via(publisher.flow());
         } catch (OverlayException e) {
             return Flow.fromSinkAndSource(Sink.cancelled(), Source.failed(e));

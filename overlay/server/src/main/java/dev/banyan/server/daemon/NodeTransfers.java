@@ -189,7 +189,7 @@ final class NodeTransfers implements TransferBackend {
             return isOriginUnreachable && options.digest().isPresent()
                     ? group.fetchRequests()
                             .fetch(uri, options.withoutOrigin(), output)
-                            .exceptionallyCompose(missing -> CompletableFuture.failedStage(failure))
+                            .exceptionallyCompose(_ -> CompletableFuture.failedStage(failure))
                     : CompletableFuture.failedStage(failure);
         });
     }

@@ -40,9 +40,9 @@ record NodeUploads(
                 System::nanoTime);
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("banyan-upload-expiry", true));
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 store::removeExpired, EXPIRY_INTERVAL.toSeconds(), EXPIRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
-        var unusedEnd = node.ended().whenComplete((done, failure) -> {
+        var unusedEnd = node.ended().whenComplete((_, _) -> {
             timer.shutdown();
             store.close();
         });

@@ -79,7 +79,7 @@ final class Readiness {
         if (listed.stream().allMatch(self::equals)) {
             return !live.stream().allMatch(self::equals) && memberForNanos < DISCOVERY_NANOS;
         }
-        String oldest = listed.get(0);
+        String oldest = listed.getFirst();
         return !oldest.equals(self)
                 && facts.tree().subtree().stream().noneMatch(node -> node.name().equals(oldest));
     }

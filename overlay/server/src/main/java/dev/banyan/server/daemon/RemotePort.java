@@ -66,7 +66,7 @@ final class RemotePort {
                 node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
                 node.storage().budget(),
                 new UploadLimits(settings.uploadBytesMax()));
-        var unused = node.ended().whenComplete((done, failure) -> registry.close());
+        var _ = node.ended().whenComplete((_, _) -> registry.close());
         this.gateway = new RemoteGateway(
                 settings,
                 tls,
@@ -158,6 +158,6 @@ final class RemotePort {
     }
 
     String url() {
-        return "https://" + gateway.settings().addresses().get(0);
+        return "https://" + gateway.settings().addresses().getFirst();
     }
 }

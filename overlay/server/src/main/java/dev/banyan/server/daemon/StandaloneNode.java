@@ -134,7 +134,7 @@ public final class StandaloneNode implements AutoCloseable {
             StandaloneNode standalone = new StandaloneNode(node, server, settings, process);
             if (tracing.enabled()) {
                 TraceExport export = TraceExport.start(tracing);
-                standalone.ended = node.ended().whenComplete((done, failure) -> export.close());
+                standalone.ended = node.ended().whenComplete((_, _) -> export.close());
                 node.trace(new OpenTelemetryTracer(export.openTelemetry()));
             }
             standalone.mirror = MirrorServer.start(
@@ -146,7 +146,7 @@ public final class StandaloneNode implements AutoCloseable {
                     server.mirror(), node.fetchResources().settings().caFile());
             standalone.startIssuerIfAbsent(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
-            var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());
+            var _ = node.ended().whenComplete((_, _) -> standalone.closeServices());
             if (server.remote().isPresent()) {
                 standalone.remote = RemotePort.open(server.remote().get(), server.admin(), node, standalone.backend);
             }
@@ -348,6 +348,6 @@ public final class StandaloneNode implements AutoCloseable {
             mirror.close();
         }
         node.close();
-        ended.handle((done, failure) -> done).toCompletableFuture().join();
+        ended.handle((done, _) -> done).toCompletableFuture().join();
     }
 }

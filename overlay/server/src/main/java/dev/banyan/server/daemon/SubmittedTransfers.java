@@ -121,7 +121,7 @@ final class SubmittedTransfers {
 
     /** Returns the progress of a transfer; empty if it is not registered. */
     Optional<SendReport> report(String id) {
-        return applyAndReport(id, transfer -> {});
+        return applyAndReport(id, _ -> {});
     }
 
     /** Completes when the transfer has ended or {@code wait} has passed; at once if the transfer is not registered. */
@@ -134,7 +134,7 @@ final class SubmittedTransfers {
         return CompletableFuture.anyOf(
                         entry.get().completion(),
                         new CompletableFuture<String>().completeOnTimeout(id, wait.toNanos(), TimeUnit.NANOSECONDS))
-                .exceptionally(failure -> id);
+                .exceptionally(_ -> id);
     }
 
     private Optional<Submission> find(String id) {

@@ -48,7 +48,7 @@ final class TreeReports {
                         sites.getOrDefault(member.name(), ""),
                         withRelay(member, members, reachability))));
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
-                .thenComparing(TreeReport.Node::depth)
+                .thenComparingInt(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
         List<TreeReport.Lost> gone = group.unreachableMembers().all().stream()
                 .filter(member -> !members.containsKey(member.name()))

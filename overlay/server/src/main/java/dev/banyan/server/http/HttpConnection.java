@@ -85,7 +85,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
                 context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))
-                        .addListener(written -> channel.close());
+                        .addListener(_ -> channel.close());
                 return;
             }
             isFirst = false;

@@ -59,7 +59,7 @@ public final class HttpExchange implements Exchange {
     private final BooleanSupplier isServerFull;
     private final HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
-    private final ChannelFutureListener onClose = closed -> disconnected.complete(null);
+    private final ChannelFutureListener onClose = _ -> disconnected.complete(null);
 
     private URI uri = URI.create("/");
     private boolean keepAlive;

@@ -41,11 +41,11 @@ public final class Systemd {
         Process process = Programs.builder(command).redirectErrorStream(true).start();
         try {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IOException(command.get(0) + " timed out");
+                throw new IOException(command.getFirst() + " timed out");
             }
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.exitValue() != 0) {
-                throw new IOException(command.get(0) + " failed: " + output.strip());
+                throw new IOException(command.getFirst() + " failed: " + output.strip());
             }
             return output;
         } catch (InterruptedException e) {

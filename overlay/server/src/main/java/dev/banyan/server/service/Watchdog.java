@@ -47,7 +47,7 @@ public final class Watchdog implements AutoCloseable {
             Runnable task = () -> {
                 var unusedNotification = check();
             };
-            var unused = timer.scheduleWithFixedDelay(task, periodMicros, periodMicros, TimeUnit.MICROSECONDS);
+            var _ = timer.scheduleWithFixedDelay(task, periodMicros, periodMicros, TimeUnit.MICROSECONDS);
         }
     }
 

@@ -378,7 +378,7 @@ class CommandsOnNodesTest {
     void publishingFailsWhenTheNodeLeaves() throws IOException {
         StandaloneNode leaving = start("c", "");
         TestConsole reader = new TestConsole();
-        var unused = CompletableFuture.supplyAsync(
+        var _ = CompletableFuture.supplyAsync(
                 () -> reader.run("subscribe", "news", "--slow=demote", "--node=" + config("c")), THREADS);
         await().until(() -> reader.err().contains("subscribed to news"));
         TestConsole writer = new TestConsole();

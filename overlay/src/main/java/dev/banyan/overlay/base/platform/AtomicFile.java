@@ -85,7 +85,7 @@ public final class AtomicFile {
 
     /** As {@link #at(Path)}, but opens files through {@code opener}. */
     public static AtomicFile at(Path path, Opener opener) {
-        return new AtomicFile(path, opener, null, created -> {});
+        return new AtomicFile(path, opener, null, _ -> {});
     }
 
     /** Returns a copy that creates the file with these {@linkplain Permissions permissions}, such as {@code rw-------}. The umask applies. */

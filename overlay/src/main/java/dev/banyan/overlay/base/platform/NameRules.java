@@ -154,7 +154,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
                 .or(() -> others.stream()
                         .filter(file -> folded(file.toString()).equals(folded(target.toString())))
                         .findFirst()
-                        .filter(file -> Files.exists(target, LinkOption.NOFOLLOW_LINKS)));
+                        .filter(_ -> Files.exists(target, LinkOption.NOFOLLOW_LINKS)));
     }
 
     private static boolean isSameFile(Path file, Path other) {

@@ -83,7 +83,7 @@ public final class NativeLibraries {
             try {
                 loader.load();
             } finally {
-                System.getProperties().compute(property, (key, temporary) -> configured);
+                System.getProperties().compute(property, (_, _) -> configured);
                 delete(own);
             }
         } catch (Exception | UnsatisfiedLinkError e) {

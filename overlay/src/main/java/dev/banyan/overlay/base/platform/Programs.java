@@ -40,7 +40,7 @@ public final class Programs {
             return new ProcessBuilder(command);
         }
         List<String> resolved = new ArrayList<>(command);
-        String name = command.get(0);
+        String name = command.getFirst();
         if (!isPath(name)) {
             Path program = find(name, searchPath(environment, true))
                     .orElseThrow(() -> new IOException(name + " is not on the PATH"));

@@ -120,19 +120,19 @@ public final class RootAccess {
 
     /** Sets the mode of a file that root has just created, as {@code ls -l} shows it. */
     public static void setPermissions(Path created, String permissions) throws IOException {
-        change(created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
+        change(created, (entry, _) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
     }
 
     /** Gives a file that root has just created the owner of {@code model}. */
     public static void copyOwner(Path model, Path created) throws IOException {
-        change(created, (entry, directory) -> entry.setOwner(Files.getOwner(model)));
+        change(created, (entry, _) -> entry.setOwner(Files.getOwner(model)));
     }
 
     /** Gives a file that root has just created the group of {@code model}. */
     public static void copyGroup(Path model, Path created) throws IOException {
         change(
                 created,
-                (entry, directory) -> entry.setGroup(
+                (entry, _) -> entry.setGroup(
                         Files.readAttributes(model, PosixFileAttributes.class).group()));
     }
 

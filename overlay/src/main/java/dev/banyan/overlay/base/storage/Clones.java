@@ -28,7 +28,7 @@ public final class Clones {
 
     /** Whether the file system of a directory may support clones. */
     public static boolean mayBeSupportedIn(Path directory) {
-        return SUPPORTED.computeIfAbsent(FileSystemSpace.idOf(directory), id -> {
+        return SUPPORTED.computeIfAbsent(FileSystemSpace.idOf(directory), _ -> {
             try {
                 return TYPES.contains(Files.getFileStore(directory).type());
             } catch (IOException e) {

@@ -57,7 +57,7 @@ public final class ContentIndex {
      */
     public List<Path> readableNamedByDigest(String hex, boolean withReadOnly) {
         return areas.stream()
-                .filter(area -> HEX.matcher(hex).matches())
+                .filter(_ -> HEX.matcher(hex).matches())
                 .flatMap(area -> Stream.concat(
                         area.withDigest(hex).stream(),
                         withReadOnly ? area.readOnlyWithDigest(hex).stream() : Stream.empty()))
@@ -84,7 +84,7 @@ public final class ContentIndex {
         Set<Object> seen = new HashSet<>();
         Map<Long, List<Path>> found = new HashMap<>();
         for (Candidate one : candidates) {
-            List<Path> sameLength = found.computeIfAbsent(one.attributes().size(), bytes -> new ArrayList<>());
+            List<Path> sameLength = found.computeIfAbsent(one.attributes().size(), _ -> new ArrayList<>());
             if (sameLength.size() < CANDIDATES_MAX
                     && seen.add(Objects.requireNonNullElse(one.attributes().fileKey(), one.path()))) {
                 sameLength.add(one.path());

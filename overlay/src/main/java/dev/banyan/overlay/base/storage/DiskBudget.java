@@ -113,7 +113,7 @@ public final class DiskBudget {
 
     /** The free space at a directory beyond the reserve and all claims; negative if the reserve is breached. */
     public long spareBytes(Path directory) {
-        return spareBytes(FileSystemSpace.of(directory), claim -> true);
+        return spareBytes(FileSystemSpace.of(directory), _ -> true);
     }
 
     private long spareBytes(FileSystemSpace space, Predicate<SpaceClaim> countedClaims) {
@@ -179,9 +179,9 @@ public final class DiskBudget {
 
     /** Evicts if another program has taken so much space that a claim's next bytes would breach the reserve. Throws if that is not enough. */
     void protectReserve(SpaceClaim claim, long bytes) throws NoSpaceException {
-        if (spareBytes(FileSystemSpace.of(claim.directory), other -> false) < bytes) {
+        if (spareBytes(FileSystemSpace.of(claim.directory), _ -> false) < bytes) {
             synchronized (evictionLock) {
-                makeRoom(claim, bytes, other -> false, true);
+                makeRoom(claim, bytes, _ -> false, true);
             }
         }
     }
@@ -228,7 +228,7 @@ public final class DiskBudget {
                 && new Eviction(itemsOn(FileSystemSpace.idOf(directory)).filter(StoredItem::isEvictable))
                                 .freeableBytes()
                         < missing) {
-            throw diskFull(new SpaceClaim(this, directory.resolve("."), name), bytes, claim -> true);
+            throw diskFull(new SpaceClaim(this, directory.resolve("."), name), bytes, _ -> true);
         }
         if (bytes > 0 && settings.limitBytes() > 0) {
             List<StoredItem> content = content();
@@ -325,11 +325,11 @@ public final class DiskBudget {
 
     /** As {@link #restoreReserve(Path)}, with room for {@code moreBytes} of data that does not count against the limit. */
     public boolean restoreReserve(Path directory, long moreBytes) {
-        BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), claim -> false) < moreBytes;
+        BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), _ -> false) < moreBytes;
         if (isBreached.getAsBoolean()) {
             synchronized (evictionLock) {
                 FileSystemSpace space = FileSystemSpace.of(directory);
-                long missing = moreBytes - spareBytes(space, claim -> false);
+                long missing = moreBytes - spareBytes(space, _ -> false);
                 Eviction eviction = new Eviction(itemsOn(space.id()).filter(StoredItem::isEvictable));
                 evict(eviction, () -> eviction.freedBytes() < missing, "to restore the reserve of " + directory);
             }
@@ -341,7 +341,7 @@ public final class DiskBudget {
     public void restoreLimit() {
         synchronized (evictionLock) {
             if (settings.limitBytes() > 0 && !hasMeasuredContent) {
-                evictBeyondLimit(content(), claimedBytes(claim -> true), true, true);
+                evictBeyondLimit(content(), claimedBytes(_ -> true), true, true);
             }
         }
     }
@@ -400,7 +400,7 @@ public final class DiskBudget {
                         .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + formatSize(entry.bytes()))
                         .collect(Collectors.joining(
                                 ", ", NoSpaceException.USAGE_PREFIX + formatSize(total) + " (", ")"));
-        boolean imagesLead = total > 0 && entries.get(0).kind().equals(StorageKind.IMAGE.text());
+        boolean imagesLead = total > 0 && entries.getFirst().kind().equals(StorageKind.IMAGE.text());
         return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
     }
 

@@ -52,9 +52,9 @@ final class ItemSizes {
         });
         freed.putAll(used);
         for (Inode inode : inodes.values()) {
-            used.merge(inode.owners.get(0), inode.bytes, Long::sum);
+            used.merge(inode.owners.getFirst(), inode.bytes, Long::sum);
             if (inode.owners.size() >= inode.linkCount) {
-                freed.merge(inode.owners.get(inode.owners.size() - 1), inode.bytes, Long::sum);
+                freed.merge(inode.owners.getLast(), inode.bytes, Long::sum);
             }
         }
     }
@@ -121,7 +121,7 @@ final class ItemSizes {
             return;
         }
         Inode inode = inodes.computeIfAbsent(
-                Objects.requireNonNullElse(attributes.fileKey(), file), key -> new Inode(linkCount, bytes));
+                Objects.requireNonNullElse(attributes.fileKey(), file), _ -> new Inode(linkCount, bytes));
         if (inode.owners.isEmpty() && bytes >= SPARSE_BYTES_MIN) {
             possiblySparse.put(file, inode);
         }

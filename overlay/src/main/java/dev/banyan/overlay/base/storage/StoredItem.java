@@ -29,7 +29,7 @@ public record StoredItem(StorageKind kind, String name, List<Path> paths, Instan
 
     /** The first of the paths. */
     public Path path() {
-        return paths.get(0);
+        return paths.getFirst();
     }
 
     boolean isEvictable() {

@@ -35,9 +35,9 @@ final class SystemCommand {
                         .directory(directory.map(Path::toFile).orElse(null))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-                var unused = process.onExit()
+                var _ = process.onExit()
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(timeout -> process.destroyForcibly());
+                        .exceptionally(_ -> process.destroyForcibly());
                 process.getOutputStream().close();
                 try (InputStream out = process.getInputStream()) {
                     new String(out.readAllBytes(), StandardCharsets.UTF_8)
@@ -46,7 +46,7 @@ final class SystemCommand {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("cannot run {}", command.get(0), e);
+            LOG.debug("cannot run {}", command.getFirst(), e);
         }
         return lines;
     }

@@ -31,7 +31,7 @@ public final class Lazy<T> implements Supplier<T> {
 
     /** Starts the feature, unless it has started. */
     public void start() {
-        T unused = get();
+        var _ = get();
     }
 
     private synchronized T create() {

@@ -130,7 +130,7 @@ public final class LibraryThreads {
             } else if (System.nanoTime() - deadlineNanos > 0) {
                 return left;
             }
-            left.get(0).join(POLL_MILLIS);
+            left.getFirst().join(POLL_MILLIS);
         }
         return List.of();
     }

@@ -84,10 +84,10 @@ public final class ContentSupply {
     public void planTransfers(DeployMessages.Want want) {
         String supplyKey = want.supplyName();
         if (suppliesBeingPlanned.size() < VERSIONS_MAX && suppliesBeingPlanned.add(supplyKey)) {
-            var unused = locateUntilDecided(want, 1)
+            var _ = locateUntilDecided(want, 1)
                     .thenCompose(members -> assignHolders(want, members))
-                    .thenCompose(sent -> context.thread().call(BATCH_DELAY, () -> supplyKey))
-                    .whenComplete((done, failure) -> {
+                    .thenCompose(_ -> context.thread().call(BATCH_DELAY, () -> supplyKey))
+                    .whenComplete((_, failure) -> {
                         suppliesBeingPlanned.remove(supplyKey);
                         if (failure != null) {
                             LOG.debug("cannot plan the transfer of {}; the members ask again", supplyKey, failure);

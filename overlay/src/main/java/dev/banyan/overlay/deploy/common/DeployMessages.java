@@ -194,8 +194,8 @@ public final class DeployMessages {
                         one.flag(),
                         Optional.empty()));
         List<Optional<String>> scopes = new ArrayList<>();
-        partialProbes.forEach(partial ->
-                scopes.add(in.list(1, LedgerCodec::readSelector).stream().findFirst()));
+        partialProbes.forEach(
+                _ -> scopes.add(in.list(1, LedgerCodec::readSelector).stream().findFirst()));
         List<Probe> probes = new ArrayList<>();
         for (Probe partial : partialProbes) {
             Optional<Position> position =

@@ -312,7 +312,7 @@ public final class DeploySource implements Closeable {
             try {
                 write(header, copy, claim);
                 copy.extendToFullLength();
-                copy.commit(root -> {});
+                copy.commit(_ -> {});
             } finally {
                 copy.remove();
                 copy.close();

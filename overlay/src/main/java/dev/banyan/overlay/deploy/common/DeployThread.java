@@ -82,8 +82,7 @@ public final class DeployThread implements Executor {
         CompletableFuture<T> result = new CompletableFuture<>();
         Object key = new Object();
         pendingCalls.put(key, result);
-        var unused = result.completeAsync(task, delayedExecutorFor(delay))
-                .whenComplete((value, failure) -> pendingCalls.remove(key));
+        var _ = result.completeAsync(task, delayedExecutorFor(delay)).whenComplete((_, _) -> pendingCalls.remove(key));
         if (stopped) {
             failPendingCalls();
         }

@@ -70,7 +70,7 @@ public final class MemberSurveys {
     }
 
     public CompletableFuture<Survey> ask(DeployMessages.Probe probe) {
-        return ask(List.of(probe)).thenApply(surveys -> surveys.get(0));
+        return ask(List.of(probe)).thenApply(surveys -> surveys.getFirst());
     }
 
     /** Returns one survey for each probe. At most {@link DeployMessages#PROBES_MAX} probes are allowed. */
@@ -80,7 +80,7 @@ public final class MemberSurveys {
         if (shared != null) {
             return shared;
         }
-        var unused = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
+        var _ = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
             surveysInProgress.remove(probes);
             if (failure == null) {
                 result.complete(surveys);
@@ -100,7 +100,8 @@ public final class MemberSurveys {
         if (remainingTime.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
             return CompletableFuture.completedFuture(survey);
         }
-        return query(List.of(probe), remainingTime, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
+        return query(List.of(probe), remainingTime, List.of())
+                .thenApply(surveys -> survey.updatedBy(surveys.getFirst()));
     }
 
     /** Surveys the given members and this member. The result is empty if none of the given members is in the group. */
@@ -110,7 +111,7 @@ public final class MemberSurveys {
         return known.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : query(List.of(probe), timeout(context.host()), known)
-                        .thenApply(surveys -> Optional.of(surveys.get(0)));
+                        .thenApply(surveys -> Optional.of(surveys.getFirst()));
     }
 
     /** @param members empty for all */
@@ -132,7 +133,7 @@ public final class MemberSurveys {
         });
         // This node's own response travels through the root too. If it is late, compute it locally, so that
         // this node does not appear to have stopped driving.
-        reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
+        reports.computeIfAbsent(context.self(), _ -> responder.apply(probe));
         Ledger ledger = context.displayedLedger(probe.key());
         ledger.head().ifPresent(head -> excludeRevoked(head, reports));
         // Without a selector, labels cannot distinguish an absent deployer from a target, so the authors are excluded.

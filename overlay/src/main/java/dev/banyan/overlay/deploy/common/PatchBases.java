@@ -77,7 +77,7 @@ public record PatchBases(
                             root.requestContent(base);
                             return CompletableFuture.completedStage(true);
                         })
-                .thenApply(ended -> true)
+                .thenApply(_ -> true)
                 .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -52,7 +52,7 @@ public final class RootRequests {
     }
 
     public void requestContent(DeployMessages.Want want) {
-        ask(contentQuery, want, acknowledgement -> {});
+        ask(contentQuery, want, _ -> {});
     }
 
     private <Q, A> void ask(Questions<Q, A> query, Q request, Consumer<A> reply) {

@@ -64,7 +64,7 @@ public final class SavingsSurvey {
         }
         List<String> asked = targets.size() > NAMES_MAX ? List.of() : targets;
         CompletionStage<Map<String, SavedBytes>> sums = CompletableFuture.completedStage(
-                targets.stream().collect(Collectors.toMap(member -> member, member -> SavedBytes.NONE)));
+                targets.stream().collect(Collectors.toMap(member -> member, _ -> SavedBytes.NONE)));
         for (String transfer : transfers) {
             sums = sums.thenCompose(earlier -> questions
                     .ask(transfer, MemberSurveys.timeout(host), asked)

@@ -49,7 +49,8 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
                     .filter(image -> gone.stream()
                                     .anyMatch(other ->
                                             containsSubject(other, image).orElse(false))
-                            || (image.selector().equals(limit) && isSurplusOrphan(image, orphans, live.get(0), keep)))
+                            || (image.selector().equals(limit)
+                                    && isSurplusOrphan(image, orphans, live.getFirst(), keep)))
                     .toList();
             if (next.isEmpty()) {
                 return List.copyOf(gone.subList(removed.size(), gone.size()));

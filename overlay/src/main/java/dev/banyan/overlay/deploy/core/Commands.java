@@ -55,7 +55,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     private CommandRefusedException refusedBy(List<String> members, String alternative) {
         return new CommandRefusedException(abbreviatedList(members) + " refused the command for " + name + ": "
-                + Objects.requireNonNull(survey.reports().get(members.get(0))).detail() + ", or " + alternative);
+                + Objects.requireNonNull(survey.reports().get(members.getFirst()))
+                        .detail() + ", or " + alternative);
     }
 
     /** Checks that a deployment may start, before its content is read. */
@@ -238,7 +239,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     public Assignment versionToPromote(Optional<String> idPrefix) {
         Generation head = requireLiveHead();
         if (idPrefix.isPresent()) {
-            return Rollback.findByIdPrefix(name, ledger, idPrefix.get()).get(0);
+            return Rollback.findByIdPrefix(name, ledger, idPrefix.get()).getFirst();
         }
         Optional<String> untestedReason = untestedReason(head);
         if (untestedReason.isPresent()) {

@@ -78,7 +78,7 @@ final class Download {
         }
         lastFailure = failure.get();
         if (hasFailedRepeatedly()) {
-            failedHolders.remove(0);
+            failedHolders.removeFirst();
         }
         failedHolders.add(holder);
         retryAtNanos = nowNanos + (hasFailedRepeatedly() ? RETRY_NANOS : 0);
@@ -111,7 +111,7 @@ final class Download {
     }
 
     Optional<String> failure() {
-        return Optional.of(lastFailure).filter(cause -> hasFailedRepeatedly());
+        return Optional.of(lastFailure).filter(_ -> hasFailedRepeatedly());
     }
 
     boolean isStalled(long nowNanos) {

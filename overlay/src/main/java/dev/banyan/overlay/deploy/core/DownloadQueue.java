@@ -37,7 +37,7 @@ public final class DownloadQueue {
 
     /** Queues a repository unless it is already queued, and returns whether it has a turn. */
     public synchronized boolean requestTurn(long nowNanos, String name) {
-        entries.computeIfAbsent(name, absent -> new Entry());
+        entries.computeIfAbsent(name, _ -> new Entry());
         for (String other : head()) {
             Entry entry = entries.get(other);
             if (entry != null && entry.hasTurn && !entry.isReceiving && nowNanos - entry.turnStartNanos >= TURN_NANOS) {

@@ -61,7 +61,7 @@ public final class Downloads {
     /** Returns whether a request for a version is due, and if so counts it as sent. */
     synchronized boolean takeDueRequest(long nowNanos, Content content) {
         return downloads
-                .computeIfAbsent(key(content), key -> new Download(nowNanos, content))
+                .computeIfAbsent(key(content), _ -> new Download(nowNanos, content))
                 .takeDueRequest(nowNanos);
     }
 

@@ -316,7 +316,7 @@ public final class Driver {
         });
         silences.keySet().retainAll(silent);
         for (String member : silent) {
-            Silence silence = silences.merge(member, new Silence(nowNanos, 1), (old, fresh) -> old.continued());
+            Silence silence = silences.merge(member, new Silence(nowNanos, 1), (old, _) -> old.continued());
             if (silence.hasTimedOut(nowNanos)) {
                 addFailure(
                         failures,

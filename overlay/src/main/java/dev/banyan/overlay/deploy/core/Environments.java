@@ -15,7 +15,7 @@ public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> 
     public static final String DEFAULT_DISPLAY_NAME = "default";
 
     /** The environments of a name that has never been deployed. */
-    public static final Environments NONE = new Environments(new TreeMap<>(), selector -> false);
+    public static final Environments NONE = new Environments(new TreeMap<>(), _ -> false);
 
     public static String displayName(String environment) {
         return environment.isEmpty() ? DEFAULT_DISPLAY_NAME : environment;

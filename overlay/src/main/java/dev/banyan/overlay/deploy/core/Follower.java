@@ -135,7 +135,7 @@ public final class Follower {
                     candidates.add(new Stored(last, Lineage.NONE, environment, List.of()));
                 }
             });
-            return candidates.size() == 1 ? candidates.get(0) : NONE;
+            return candidates.size() == 1 ? candidates.getFirst() : NONE;
         }
     }
 
@@ -188,7 +188,7 @@ public final class Follower {
     public void update(Environments next, Function<String, List<Generation>> authorHeads) {
         environments = next;
         List<String> selecting = next.selecting();
-        environment = selecting.size() == 1 ? selecting.get(0) : environment;
+        environment = selecting.size() == 1 ? selecting.getFirst() : environment;
         lastGenerationsOfAuthors = authorHeads.apply(environment);
         lineage = lineage.movedTo(lineage.generation(), ledger(), lastGenerationsOfAuthors);
         stateOfGoal = null;
@@ -299,7 +299,7 @@ public final class Follower {
                                         .filter(last -> currentGoal.undoes(ledger(), last, environments.matches()))
                                         .isPresent()));
         isTarget = next.isPresent();
-        goal = next.filter(currentGoal -> reasonNotToFollow().isEmpty()).orElse(null);
+        goal = next.filter(_ -> reasonNotToFollow().isEmpty()).orElse(null);
     }
 
     /** The reason why a target must not follow the head of the ledger. */
@@ -339,7 +339,7 @@ public final class Follower {
     public List<Content> pinnedVersions() {
         Stream<Content> own = switcher
                 .installed()
-                .filter(last -> ledger().liveHead().isPresent())
+                .filter(_ -> ledger().liveHead().isPresent())
                 .stream()
                 .flatMap(last -> Stream.of(
                         Optional.of(last.content()),
@@ -357,7 +357,7 @@ public final class Follower {
     public Report report(long nowNanos) {
         FollowerReporter reports = new FollowerReporter(nowNanos, ledger(), switcher, staging);
         Report report = goal == null
-                ? reports.reportWithoutGoal(reasonNotToFollow().filter(any -> isTarget))
+                ? reports.reportWithoutGoal(reasonNotToFollow().filter(_ -> isTarget))
                 : migrator.addStateTo(reports.reportForGoal(goal), goal.head());
         return programs.addFlagsTo(report)
                 .withFlagIf(Report.Flag.DOWN, switcher.isDown())

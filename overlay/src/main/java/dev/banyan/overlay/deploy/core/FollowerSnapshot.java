@@ -13,7 +13,7 @@ import java.util.TreeSet;
 public record FollowerSnapshot(Environments environments, String environment, boolean isTarget, Report report) {
     /** The report, if the member is a target in the given environment. */
     public Optional<Report> reportIfTargetIn(String askedEnvironment) {
-        return Optional.of(report).filter(own -> isTarget && environment.equals(askedEnvironment));
+        return Optional.of(report).filter(_ -> isTarget && environment.equals(askedEnvironment));
     }
 
     /**

@@ -55,7 +55,7 @@ public record Generation(Intent intent, Progress progress) {
 
     /** The selector of the members that an abort or a rollback applies to; empty for any other generation. */
     public Optional<String> revertedScope() {
-        return Optional.of(intent.scope()).filter(scope -> reverts());
+        return Optional.of(intent.scope()).filter(_ -> reverts());
     }
 
     public boolean isInOpenWave(String member) {

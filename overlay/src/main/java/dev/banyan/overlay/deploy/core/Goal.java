@@ -55,7 +55,7 @@ record Goal(
                         .filter(last -> last.matches(desired.get(), Installed.Outcome.HEALTHY)
                                 || (!isUndoing && keepsVersion(ledger, head, last)))
                         .map(Installed::content)
-                        .or(() -> fallback.filter(any -> isUndoing
+                        .or(() -> fallback.filter(_ -> isUndoing
                                 || (stable.isEmpty()
                                         ? hasFailed(installed)
                                         : matches.test(head.lastStableSelector()))));

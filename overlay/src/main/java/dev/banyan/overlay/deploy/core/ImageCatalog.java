@@ -30,9 +30,9 @@ public final class ImageCatalog {
         images.stream()
                 .sorted(PushedImage.NEWEST_FIRST)
                 .forEach(image -> repositories
-                        .computeIfAbsent(image.repository(), key -> new ArrayList<>())
+                        .computeIfAbsent(image.repository(), _ -> new ArrayList<>())
                         .add(image));
-        repositories.replaceAll((repository, own) -> List.copyOf(own));
+        repositories.replaceAll((_, own) -> List.copyOf(own));
     }
 
     public List<String> repositories() {
@@ -133,7 +133,7 @@ public final class ImageCatalog {
                 needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
         return new ImageCatalog(added)
                 .repositories.values().stream()
-                        .flatMap(own -> next.beyondKeepLimit(own.get(0), retention))
+                        .flatMap(own -> next.beyondKeepLimit(own.getFirst(), retention))
                         .filter(image -> !kept.contains(image))
                         .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::isLaterPushOf))
                         .toList();

@@ -94,7 +94,7 @@ public record Ledger(List<Generation> generations) {
                 before.first(one -> one.content().equals(intent.desired())).isPresent();
         return before.first(one -> isBackwards
                         && !one.content().equals(intent.desired())
-                        && one.equals(before.assignments().get(0)))
+                        && one.equals(before.assignments().getFirst()))
                 .map(undone -> before.without(undone, intent.selector()))
                 .orElse(before)
                 .returnedTo(intent.assignment(), intent.selector());

@@ -53,7 +53,7 @@ public final class Migrator {
         running = false;
         Migration.State state = result.failure().isEmpty() ? Migration.State.DONE : Migration.State.FAILED;
         runs = Stream.concat(
-                        Stream.of(new Run(runs.get(0).id(), isKnown ? state : Migration.State.UNKNOWN, result)),
+                        Stream.of(new Run(runs.getFirst().id(), isKnown ? state : Migration.State.UNKNOWN, result)),
                         runs.stream().skip(1))
                 .toList();
     }

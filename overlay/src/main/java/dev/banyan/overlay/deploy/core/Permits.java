@@ -59,7 +59,7 @@ public final class Permits {
         final Map<Use, LinkedHashMap<String, Long>> members = new EnumMap<>(Use.class);
 
         Map<String, Long> leasesIn(Use use) {
-            return members.computeIfAbsent(use, key -> new LinkedHashMap<>());
+            return members.computeIfAbsent(use, _ -> new LinkedHashMap<>());
         }
 
         int size() {
@@ -91,7 +91,7 @@ public final class Permits {
     }
 
     public Reply handle(long nowNanos, Request request) {
-        Queue queue = queues.computeIfAbsent(request.queue(), key -> new Queue());
+        Queue queue = queues.computeIfAbsent(request.queue(), _ -> new Queue());
         while (queues.size() > 1
                 && (queues.size() > QUEUES_MAX
                         || queues.values().stream().mapToInt(Queue::size).sum() >= LEASES_MAX)) {

@@ -12,5 +12,5 @@ import java.util.function.Predicate;
  */
 public record Retention(OptionalInt keep, Predicate<String> pins) {
     /** Leaves the recorded rules in force. */
-    public static final Retention RECORDED = new Retention(OptionalInt.empty(), tag -> false);
+    public static final Retention RECORDED = new Retention(OptionalInt.empty(), _ -> false);
 }

@@ -87,7 +87,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         return new Plan(
                 next,
                 members,
-                mainTarget(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)),
+                mainTarget(next, members, _ -> true).orElseThrow(() -> noEarlierVersion(members)),
                 false);
     }
 
@@ -131,7 +131,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
 
     private Plan planForVersion(StableVersions stable, String scope, String idPrefix) {
         List<Assignment> deployed = findByIdPrefix(name, ledger, idPrefix);
-        Content content = deployed.get(0).content();
+        Content content = deployed.getFirst().content();
         requireRoomForException(stable, scope);
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
@@ -144,7 +144,8 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                         next, scope, one -> one.content().version().equals(content.version()))
                 .orElseThrow(() -> new CommandRefusedException("version " + idPrefix + " of " + name
                         + " was deployed to "
-                        + Selectors.displayText(deployed.get(0).selector()) + ", not to " + Selectors.displayText(scope)
+                        + Selectors.displayText(deployed.getFirst().selector()) + ", not to "
+                        + Selectors.displayText(scope)
                         + "; roll those members back with --where, or deploy it"));
         return new Plan(
                 next,

@@ -38,7 +38,7 @@ public record StableVersions(List<Assignment> assignments) {
     /** Adds a deployment. At the limit, the selector with the most versions loses its oldest version, so that a busy selector cannot displace the others. */
     StableVersions with(Assignment deployed) {
         List<Assignment> next = new ArrayList<>(assignments);
-        if (next.isEmpty() || !next.get(0).equals(deployed)) {
+        if (next.isEmpty() || !next.getFirst().equals(deployed)) {
             next.add(0, deployed);
         }
         while (next.size() > SIZE_MAX || applicationBytes(next) > APPLICATION_BYTES_MAX) {
@@ -92,7 +92,7 @@ public record StableVersions(List<Assignment> assignments) {
     Stream<Content> newestPerSelector(int count) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
-            List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), selector -> new ArrayList<>());
+            List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), _ -> new ArrayList<>());
             // A version with exceptions does not count, because the excepted members need the next older version.
             List<Assignment> whole =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();

@@ -33,7 +33,7 @@ final class Staging {
 
     void clear(long nowNanos) {
         copies.clear();
-        downloads.setWanted(nowNanos, List.of(), content -> SupplyPlan.Need.NONE);
+        downloads.setWanted(nowNanos, List.of(), _ -> SupplyPlan.Need.NONE);
     }
 
     /** Starts the inspections and requests that are due, and returns the time at which the next request is due. */
@@ -41,13 +41,13 @@ final class Staging {
         if (!token.equals(goal.token())) {
             token = goal.token();
             copies.clear();
-            downloads.resetAttempts(nowNanos, content -> true);
+            downloads.resetAttempts(nowNanos, _ -> true);
         }
         List<Content> needed = goal.neededVersions().toList();
         copies.keySet().retainAll(needed);
         long wakeNanos = TreeProtocol.NEVER;
         for (Content content : needed) {
-            Copy copy = copies.computeIfAbsent(content, key -> new Copy());
+            Copy copy = copies.computeIfAbsent(content, _ -> new Copy());
             if (downloads.isReceiving(content)) {
                 continue;
             }

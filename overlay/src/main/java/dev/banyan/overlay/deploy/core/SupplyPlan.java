@@ -62,7 +62,7 @@ public final class SupplyPlan {
                 receivingSites.add(site);
             }
             if (holding.demand().need() == Need.LACKING) {
-                lacking.computeIfAbsent(site, key -> new ArrayList<>()).add(member);
+                lacking.computeIfAbsent(site, _ -> new ArrayList<>()).add(member);
             }
         });
         Collections.rotate(holders, rotation);
@@ -79,8 +79,8 @@ public final class SupplyPlan {
                     .filter(holder -> isLocal.test(holder) || !receivingSites.contains(site))
                     .min(Comparator.comparing((String holder) -> failed.contains(holder))
                             .thenComparing(holder -> !isLocal.test(holder)))
-                    .ifPresent(holder -> plan.computeIfAbsent(holder, key -> new ArrayList<>())
-                            .addAll(recipients));
+                    .ifPresent(holder ->
+                            plan.computeIfAbsent(holder, _ -> new ArrayList<>()).addAll(recipients));
         });
         return plan;
     }

@@ -26,7 +26,7 @@ public record Survey(
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);
 
-        relative.replaceAll((member, report) -> report.relativeTo(token));
+        relative.replaceAll((_, report) -> report.relativeTo(token));
         return new Survey(relative, silent, sites, matches)
                 .withHookFlagsOf(head.intent().desired());
     }
@@ -34,7 +34,7 @@ public record Survey(
     /** Adds to each report the flags that the member would have if it ran the hooks of this version. */
     public Survey withHookFlagsOf(Content version) {
         SortedMap<String, Report> all = new TreeMap<>(reports);
-        all.replaceAll((member, report) -> report.withHookFlagsOf(version.application()));
+        all.replaceAll((_, report) -> report.withHookFlagsOf(version.application()));
         return new Survey(all, silent, sites, matches);
     }
 

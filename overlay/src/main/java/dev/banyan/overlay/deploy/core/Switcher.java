@@ -171,7 +171,7 @@ final class Switcher {
                         isHealthy ? Installed.Outcome.HEALTHY : Installed.Outcome.FAILED,
                         result.failure(),
                         result.output()));
-        drainedBy = drainedBy.filter(any -> !isHealthy);
+        drainedBy = drainedBy.filter(_ -> !isHealthy);
         if (isHealthy && failedToDrain.isEmpty()) {
             permit.release();
         } else {
@@ -241,7 +241,7 @@ final class Switcher {
                     .map(Goal::head)
                     .or(() -> installed.map(Installed::generation).flatMap(wiring.history()))
                     .or(() -> head)
-                    .filter(any -> !isDeleted && hasOutcome(Installed.Outcome.PENDING))
+                    .filter(_ -> !isDeleted && hasOutcome(Installed.Outcome.PENDING))
                     .ifPresent(known ->
                             newActivation(installed.orElseThrow(), known).switchVersion(nowNanos));
         }
@@ -393,7 +393,7 @@ final class Switcher {
                 Installed.Outcome.PENDING,
                 "",
                 List.of(),
-                before.filter(last -> currentGoal.stable().isEmpty()).flatMap(this::versionBeforeDeployment),
+                before.filter(_ -> currentGoal.stable().isEmpty()).flatMap(this::versionBeforeDeployment),
                 before.map(last -> last.content().equals(content) && last.outcome() == Installed.Outcome.FAILED
                                 ? last.previous()
                                 : last.content().version())

@@ -20,7 +20,7 @@ public final class WavePlanner {
      */
     static List<String> nextWave(List<String> waiting, int size, Strategy strategy, Survey survey) {
         List<String> ordered = ordered(waiting, strategy, survey);
-        String site = survey.siteOf(ordered.get(0));
+        String site = survey.siteOf(ordered.getFirst());
         int limit = size == 0 && !strategy.bySite()
                 ? Integer.MAX_VALUE
                 : Math.min(size == 0 ? Integer.MAX_VALUE : size, MemberHashes.SIZE_MAX);

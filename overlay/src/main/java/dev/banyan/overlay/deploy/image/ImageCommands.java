@@ -130,7 +130,7 @@ public final class ImageCommands {
             requireTargets(replies, options);
             // Storing reads the whole image, so each push has its own thread for it.
             return obtainBases(sources, options.selector())
-                    .thenApplyAsync(done -> store(sources, options, new HashMap<>()), Callbacks.POOL)
+                    .thenApplyAsync(_ -> store(sources, options, new HashMap<>()), Callbacks.POOL)
                     .thenCompose(stored -> context.thread()
                             .call(Duration.ZERO, () -> record(sources, options, store(sources, options, stored))));
         });
@@ -145,7 +145,7 @@ public final class ImageCommands {
      */
     public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
         // A node that has just started may not know its earlier pushes yet.
-        return awaitOwnRecords(limit).thenApply(replies -> lastSelector(sources, limit));
+        return awaitOwnRecords(limit).thenApply(_ -> lastSelector(sources, limit));
     }
 
     private String lastSelector(List<Source> sources, String limit) {
@@ -162,7 +162,7 @@ public final class ImageCommands {
                             + selectors.stream().map(Selectors::displayText).collect(Collectors.joining("; "))
                             + "); select them with --where or --all-members");
         }
-        String selector = selectors.isEmpty() ? limit : selectors.get(0);
+        String selector = selectors.isEmpty() ? limit : selectors.getFirst();
         for (Source source : sources) {
             catalog().of(source.repository()).stream()
                     .filter(image -> image.tag().equals(source.tag()) && Selectors.implies(image.selector(), limit))
@@ -337,7 +337,7 @@ public final class ImageCommands {
         Supplier<List<PushedImage>> named = () -> withinLimit(limit, catalog().named(repository, reference));
         return awaitOwnRecords("")
                 .thenCompose(replies -> requireAuthorised(named.get(), replies))
-                .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
+                .thenCompose(_ -> context.thread().call(Duration.ZERO, () -> {
                     precondition.run();
                     findImageContaining(reference, withinLimit(limit, catalog().withAuxiliary(repository)))
                             .ifPresent(index -> {
@@ -346,7 +346,7 @@ public final class ImageCommands {
                             });
                     return recordRemoval(named.get(), reference, isExact);
                 }))
-                .thenCompose(images -> awaitRemovalConfirmed().thenApply(confirmed -> images));
+                .thenCompose(images -> awaitRemovalConfirmed().thenApply(_ -> images));
     }
 
     private static List<PushedImage> withinLimit(String limit, List<PushedImage> images) {
@@ -430,7 +430,7 @@ public final class ImageCommands {
                 .map(image -> ImageSurveys.Probe.ofAcceptance(image.push().author(), image.selector()))
                 .distinct()
                 .toList()) {
-            checked = checked.thenCompose(earlier -> surveys.ask(probe)).thenApply(replies -> {
+            checked = checked.thenCompose(_ -> surveys.ask(probe)).thenApply(replies -> {
                 List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::acceptsPushes));
                 ignoring.removeAll(members(own, ImageCommands::acceptsPushes));
                 if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
@@ -455,7 +455,7 @@ public final class ImageCommands {
 
     /** Asks the targets of a push for their states. With {@code byDigest}, a tag that a later push has moved does not count as a failure. */
     public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush, boolean byDigest) {
-        PushedImage.Push push = ofOnePush.get(0).push();
+        PushedImage.Push push = ofOnePush.getFirst().push();
         return surveys.ask(
                         new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size(), byDigest))
                 .thenApply(replies -> {

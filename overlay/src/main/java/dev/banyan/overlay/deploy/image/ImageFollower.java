@@ -159,7 +159,7 @@ final class ImageFollower {
         cannotReceive = obstacle.isPresent();
         synchronized (downloads) {
             downloads.setWanted(
-                    context.nowNanos(), obstacle.isPresent() ? List.of() : lacking, content -> SupplyPlan.Need.LACKING);
+                    context.nowNanos(), obstacle.isPresent() ? List.of() : lacking, _ -> SupplyPlan.Need.LACKING);
             published = new PublishedState(Set.copyOf(wantedImages), held, obstacle.isPresent() ? obstacle : failure);
         }
         requestNextImage();
@@ -316,7 +316,7 @@ final class ImageFollower {
                     .failure()
                     .or(() -> downloads.failure(image.content()))
                     .or(() -> Optional.of("no member that responds has the image; push it again")
-                            .filter(cause -> downloads.isUnavailable(image.content())))
+                            .filter(_ -> downloads.isUnavailable(image.content())))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
                     // The update that has inspected the image may have started a verification meanwhile.
                     .orElseGet(() -> isComplete && !verifying.contains(image.content())
@@ -340,7 +340,7 @@ final class ImageFollower {
                     .map(demand -> demand.need() == SupplyPlan.Need.LACKING && isPostponedOrQueued()
                             ? SupplyPlan.Demand.NONE
                             : demand)
-                    .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
+                    .or(() -> layout(content).map(_ -> SupplyPlan.Demand.NONE));
         }
     }
 

@@ -46,9 +46,9 @@ public final class ImageFollowers implements MemberImages {
 
     private final DownloadQueue queue = new DownloadQueue();
     private final Runnable recordsListener = this::scheduleUpdate;
-    private final Reservations.Source reservation = (directory, name) -> StoredImages.isRepositoryName(name);
+    private final Reservations.Source reservation = (_, name) -> StoredImages.isRepositoryName(name);
     private volatile boolean isStarted;
-    private volatile Function<String, CompletionStage<Set<String>>> layerFinder = image -> new CompletableFuture<>();
+    private volatile Function<String, CompletionStage<Set<String>>> layerFinder = _ -> new CompletableFuture<>();
 
     /** The port of the member's registry mirror; 0 if it has none. */
     private volatile int mirrorPort;
@@ -97,8 +97,7 @@ public final class ImageFollowers implements MemberImages {
         }
         view.repositories()
                 .forEach((name, repository) -> followers
-                        .computeIfAbsent(
-                                name, absent -> new ImageFollower(context, root, name, queue, this::queueChanged))
+                        .computeIfAbsent(name, _ -> new ImageFollower(context, root, name, queue, this::queueChanged))
                         .update(view.trusted().of(repository), imagesToServe(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {

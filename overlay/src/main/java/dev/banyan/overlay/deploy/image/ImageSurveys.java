@@ -89,7 +89,7 @@ public final class ImageSurveys {
         long revision = context.imageRecordRevision(context.self());
         // Also wait for an empty task, which runs after this node's own follower has found the new versions.
         return awaitPushesKnown(revision, startNanos)
-                .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
+                .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, _) -> outdated);
     }
 
     private CompletableFuture<List<String>> awaitPushesKnown(long revision, long startNanos) {

@@ -82,7 +82,7 @@ public final class NeededImages {
             unknownSinceNanos.clear();
         }
         long nowNanos = context.nowNanos();
-        return nowNanos - unknownSinceNanos.computeIfAbsent(image, absent -> nowNanos) < RECORD_TIMEOUT.toNanos();
+        return nowNanos - unknownSinceNanos.computeIfAbsent(image, _ -> nowNanos) < RECORD_TIMEOUT.toNanos();
     }
 
     private ImageState state(PushedImage image, boolean verify) throws IOException {
@@ -112,12 +112,12 @@ public final class NeededImages {
     public static Map<String, String> variables(List<Application.Image> images, int port) {
         String mirror = "localhost:" + port + "/";
         Map<String, String> variables = new HashMap<>();
-        variables.put("BANYAN_IMAGE", images.isEmpty() ? "" : mirror + images.get(0));
+        variables.put("BANYAN_IMAGE", images.isEmpty() ? "" : mirror + images.getFirst());
         variables.put(
                 "BANYAN_IMAGES", images.stream().map(image -> mirror + image).collect(Collectors.joining(" ")));
         images.stream().collect(Collectors.groupingBy(NeededImages::variable)).forEach((variable, named) -> {
             if (named.size() == 1) {
-                variables.put(variable, mirror + named.get(0));
+                variables.put(variable, mirror + named.getFirst());
             }
         });
         return variables;

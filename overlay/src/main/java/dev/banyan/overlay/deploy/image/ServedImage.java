@@ -18,7 +18,7 @@ public record ServedImage(
 
     /** The file of a blob or manifest, if the member's copy has one. Its content is not verified. Blocking. */
     public Optional<Path> blob(String blobDigest) {
-        return layout.filter(any -> blobDigest.matches("sha256:[0-9a-f]{64}"))
+        return layout.filter(_ -> blobDigest.matches("sha256:[0-9a-f]{64}"))
                 .map(directory -> directory.resolve("blobs").resolve(blobDigest.replace(':', '/')))
                 .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS));
     }

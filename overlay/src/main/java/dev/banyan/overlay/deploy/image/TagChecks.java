@@ -83,9 +83,9 @@ public final class TagChecks {
                 StateMessage.Asked.TO_ROOT_PREFIX + "deploy-images", TopicCodec.text(), REVISIONS);
         this.memberQuery = queries.reservedQuestions(
                 QueryService.RESERVED_PREFIX + "image-revisions", TopicCodec.text(), REVISIONS);
-        rootQuery.answerLater(any ->
-                CompletableFuture.completedFuture(any).thenComposeAsync(ignored -> revisionsAsRoot(), Callbacks.POOL));
-        memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
+        rootQuery.answerLater(
+                any -> CompletableFuture.completedFuture(any).thenComposeAsync(_ -> revisionsAsRoot(), Callbacks.POOL));
+        memberQuery.answerLater(_ -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
     }
 
     /** The wall clock minus the node's clock, which stops during pauses. A monotonic clock would miss a suspension of the machine. */
@@ -110,7 +110,7 @@ public final class TagChecks {
         if (staleness.mayBeStale() && !isWatching) {
             isWatching = true;
             context.thread().schedule(RECHECK_INTERVAL.toNanos(), () -> {
-                var unused = requiredRevisions().thenRun(() -> {
+                var _ = requiredRevisions().thenRun(() -> {
                     synchronized (this) {
                         isWatching = false;
                     }

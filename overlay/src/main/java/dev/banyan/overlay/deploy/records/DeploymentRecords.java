@@ -79,7 +79,7 @@ public final class DeploymentRecords {
                 .ifPresent(revocation -> revocations.merge(
                         revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));
         if (id.author().equals(self)) {
-            record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
+            record.ifPresentOrElse(_ -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
         }
         if (id.key().startsWith(ImageRecords.PREFIX)) {
             images.onRecordChanged(id, record, isTrusted(id.author()));
@@ -139,7 +139,7 @@ public final class DeploymentRecords {
 
     /** The ledgers merged from the records of this node and of the authors that it follows, by environment. */
     public SortedMap<String, Ledger> trustedLedgers(String group, String name) {
-        return index.ledgers(group, name, id -> true);
+        return index.ledgers(group, name, _ -> true);
     }
 
     /** The last generation of each author that this member follows. */
@@ -149,7 +149,7 @@ public final class DeploymentRecords {
 
     /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the other authors. */
     public SortedMap<String, Ledger> displayedLedgers(String group, String name) {
-        SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
+        SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, _ -> true);
         all.putAll(trustedLedgers(group, name));
         return all;
     }

@@ -31,7 +31,7 @@ final class ForeignLedgers {
     synchronized LedgerIndex index() {
         queuedChanges.forEach((id, record) -> {
             if (record.isEmpty() || indexed.contains(id) || indexed.size() < RECORDS_MAX) {
-                record.ifPresentOrElse(stored -> indexed.add(id), () -> indexed.remove(id));
+                record.ifPresentOrElse(_ -> indexed.add(id), () -> indexed.remove(id));
                 index.put(id, record.flatMap(ForeignLedgers::decode));
                 queuedChanges.remove(id, record);
             }

@@ -42,7 +42,7 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
      */
     Map<String, ImagePage> pagesToWrite(
             String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
-        Set<PushedImage> live = new HashSet<>(catalog(any -> true).all());
+        Set<PushedImage> live = new HashSet<>(catalog(_ -> true).all());
         removed.forEach(live::remove);
         Set<Long> recorded = pages.values().stream()
                 .flatMap(page -> page.images().stream())

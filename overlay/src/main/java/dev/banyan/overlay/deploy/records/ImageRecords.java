@@ -90,12 +90,12 @@ public final class ImageRecords {
     }
 
     public synchronized View view(String group) {
-        return views.computeIfAbsent(group, absent -> {
+        return views.computeIfAbsent(group, _ -> {
             Map<RecordId, ImagePage> groupPages = new TreeMap<>(pages);
             groupPages.keySet().removeIf(id -> !belongsToGroup(group, id));
             ImagePages all = new ImagePages(groupPages);
             ImageCatalog followed = all.catalog(settings::follows);
-            ImageCatalog trusted = all.catalog(author -> true);
+            ImageCatalog trusted = all.catalog(_ -> true);
             return new View(
                     all,
                     followed,

@@ -61,14 +61,14 @@ final class LedgerIndex {
         for (Map.Entry<GroupAndName, RecordedLedger> part : ledgersIn(id, entry)) {
             if (!gone.remove(part)) {
                 ledgersByName
-                        .computeIfAbsent(part.getKey(), name -> new ArrayList<>())
+                        .computeIfAbsent(part.getKey(), _ -> new ArrayList<>())
                         .add(part.getValue());
                 changed.add(part.getKey());
             }
         }
         for (Map.Entry<GroupAndName, RecordedLedger> part : gone) {
             ledgersByName.computeIfPresent(
-                    part.getKey(), (name, all) -> all.remove(part.getValue()) && all.isEmpty() ? null : all);
+                    part.getKey(), (_, all) -> all.remove(part.getValue()) && all.isEmpty() ? null : all);
             changed.add(part.getKey());
         }
         return changed;
@@ -127,7 +127,7 @@ final class LedgerIndex {
             if (entry.group().equals(group) && entry.key().equals(key)) {
                 return Optional.of(new Slot(record.getKey().key(), entry.tombstones()));
             }
-            new Ledger(heads(entry.group(), entry.key(), id -> true))
+            new Ledger(heads(entry.group(), entry.key(), _ -> true))
                     .head()
                     .filter(head -> head.intent().removes())
                     .ifPresent(removal -> reusable.add(new Slot(
@@ -142,7 +142,7 @@ final class LedgerIndex {
         }
         return reusable.stream()
                 .sorted(Comparator.comparingLong(
-                        slot -> slot.tombstones().get(0).createdMillis()))
+                        slot -> slot.tombstones().getFirst().createdMillis()))
                 .map(slot -> trimTombstones(
                         slot,
                         one -> isTombstoneNeeded(one, author) || foreign.get().isTombstoneNeeded(one, author)))

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /** Decides whether received content really comes from its stated sender, and so may be committed, that is, given its final path. */
 public interface AuthenticityCheck {
     /** Accepts everything. */
-    AuthenticityCheck NONE = (exactHeader, digest, step) -> step.run();
+    AuthenticityCheck NONE = (_, _, step) -> step.run();
 
     @FunctionalInterface
     interface CommitAction {

@@ -195,7 +195,7 @@ final class ChunkSender {
             disk.run(
                     () -> ChunkCompression.compress(shared, wiring.allocator()),
                     result -> compressDone(index, shared, result),
-                    failure -> compressDone(index, shared, Optional.empty()));
+                    _ -> compressDone(index, shared, Optional.empty()));
         }
     }
 

@@ -147,7 +147,7 @@ final class ChunkWrites {
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
             List<ByteBuf> contents =
                     run.stream().map(batch::get).map(TransferFile::content).toList();
-            file.storeRun(run.get(0), contents, pages::digests);
+            file.storeRun(run.getFirst(), contents, pages::digests);
         }
     }
 

@@ -58,7 +58,7 @@ final class CompressionHandshake {
             disk.run(
                     () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.loadLibrary(),
                     support -> reply(link, support),
-                    failure -> reply(link, CompressionSupport.NO));
+                    _ -> reply(link, CompressionSupport.NO));
         }
     }
 

@@ -64,7 +64,7 @@ final class DiskQueue {
                     action.run();
                     return true;
                 },
-                result -> done.run(),
+                _ -> done.run(),
                 failed);
     }
 
@@ -109,7 +109,7 @@ final class DiskQueue {
         // If any task of this queue is running, its completion triggers the retry.
         if (running == 0 && !isRetryScheduled) {
             isRetryScheduled = true;
-            var unused = loop.schedule(
+            var _ = loop.schedule(
                     () -> {
                         isRetryScheduled = false;
                         submitWaiting();

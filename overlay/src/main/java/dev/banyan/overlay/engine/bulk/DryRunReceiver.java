@@ -69,8 +69,8 @@ final class DryRunReceiver {
                 },
                 failure -> disk.run(
                         comparison::closeAndCountMissingBytes,
-                        bytes -> reportFailure(failure),
-                        again -> reportFailure(failure)));
+                        _ -> reportFailure(failure),
+                        _ -> reportFailure(failure)));
     }
 
     private void reportMissingBytes(long lackingBytes) {

@@ -112,7 +112,7 @@ final class PatchSource implements ChunkSource {
         }
         stage = Stage.RESTORING;
         patch.restore(new RestoredContentStream(parts.pages().snapshot(), patch.sizeBytes()))
-                .whenComplete((done, failure) ->
+                .whenComplete((_, failure) ->
                         runIfInStage(Stage.RESTORING, () -> whenWritten(() -> onRestoreEnded(failure))));
         holdBack();
     }

@@ -43,6 +43,6 @@ public interface PatchSupplier {
 
     /** Returns a supplier that responds to every request with this reason for having no patch. */
     static PatchSupplier none(String reason) {
-        return listener -> Optional.of(reason);
+        return _ -> Optional.of(reason);
     }
 }

@@ -154,7 +154,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         if (ready.isDone()) {
             commit.run();
         } else {
-            var unused = ready.thenRun(() -> driver.execute(commit));
+            var _ = ready.thenRun(() -> driver.execute(commit));
         }
     }
 

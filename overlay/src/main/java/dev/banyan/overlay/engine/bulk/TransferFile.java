@@ -251,7 +251,7 @@ final class TransferFile {
 
     /** As {@link #store}, for a chunk's content without the frame's index. */
     void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
-        storeRun(index, List.of(content), number -> page.get());
+        storeRun(index, List.of(content), _ -> page.get());
     }
 
     /**
@@ -262,7 +262,7 @@ final class TransferFile {
     void storeRun(int first, List<ByteBuf> contents, IntFunction<byte[]> page) throws StoreException {
         IncomingFile store = open();
         ByteBuf run = contents.size() == 1
-                ? contents.get(0)
+                ? contents.getFirst()
                 : Unpooled.wrappedUnmodifiableBuffer(contents.toArray(ByteBuf[]::new));
         store.write(header.chunkOffset(first), run.duplicate());
         for (int index = first; index < first + contents.size(); index++) {

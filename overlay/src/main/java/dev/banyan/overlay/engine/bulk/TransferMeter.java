@@ -75,7 +75,7 @@ final class TransferMeter {
     }
 
     synchronized void countReceived(BulkLinkPort port, int wireBytes) {
-        Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
+        Inflow inflow = inflows.computeIfAbsent(port.peer(), _ -> new Inflow());
         inflow.bytes += wireBytes;
         inflow.crossSite |= port.isRemote();
         crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;

@@ -163,7 +163,7 @@ public final class TransferRunner {
         if (header.pageCount() == 0) {
             runner.driver.execute(() -> wiring.listener().contentDigestKnown(header, new byte[0]));
         } else if (original.needsFlush()) {
-            var unused = wiring.loop()
+            var _ = wiring.loop()
                     .schedule(
                             () -> wiring.disk().offer(original::flush),
                             ChangeTrackingReader.FLUSH_DELAY_MILLIS,

@@ -121,7 +121,7 @@ final class TransferSampler {
         }
 
         void pollLater() {
-            var unused = parts.wiring().loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = parts.wiring().loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void poll() {
@@ -146,7 +146,7 @@ final class TransferSampler {
             boolean hasBacklog = link != null && link.isPathLimited();
             boolean isSlotLimited = port.isRemote() && nowNanos() < outboundSlotEndNanos;
             backlogs.count(port.peer().name(), hasBacklog || isSlotLimited);
-            ConditionCounts limits = sendLimits.computeIfAbsent(port.peer(), peer -> new ConditionCounts());
+            ConditionCounts limits = sendLimits.computeIfAbsent(port.peer(), _ -> new ConditionCounts());
             limits.count("--limit", hasBacklog && parts.wiring().limit().isThrottling());
             limits.count(
                     "banyan.bulk.source-limit",

@@ -189,7 +189,7 @@ public final class LiveShell implements LiveStreams {
     }
 
     void logRefusal(LiveEffect.LimitReached refusal) {
-        WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), setting -> new WarningBackoff());
+        WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), _ -> new WarningBackoff());
         if (warnings.shouldLog(wiring.nanoClock().getAsLong())) {
             LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
         }

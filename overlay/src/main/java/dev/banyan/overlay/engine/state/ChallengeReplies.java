@@ -52,7 +52,7 @@ final class ChallengeReplies {
                     Math.max(
                             FIRST_PAUSE_MILLIS,
                             Math.min(query.atMostMillis(), PermittedAskers.CHALLENGE_LIFETIME.toMillis()) / 8));
-            batches.add(batchDue.thenComposeAsync(any -> sendProofs(takeTokens()), executor));
+            batches.add(batchDue.thenComposeAsync(_ -> sendProofs(takeTokens()), executor));
         }
     }
 

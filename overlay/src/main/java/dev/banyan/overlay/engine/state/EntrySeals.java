@@ -43,7 +43,8 @@ public final class EntrySeals {
         Value certificates = new Value(new FieldWriter()
                 .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
                 .toBytes());
-        Proof proof = signatures.sign(Kind.STATE, group, entries.get(0).owner(), signedContent(certificates, digests));
+        Proof proof =
+                signatures.sign(Kind.STATE, group, entries.getFirst().owner(), signedContent(certificates, digests));
         // The certificate may have been renewed in between.
         return proof.chain().equals(chain)
                 ? new Seal(certificates, digests, new Value(proof.signature()))

@@ -40,7 +40,7 @@ record Outcome(Type type, Value content) {
     }
 
     Optional<Value> value() {
-        return Optional.of(content).filter(any -> type == Type.VALUE);
+        return Optional.of(content).filter(_ -> type == Type.VALUE);
     }
 
     Optional<String> failure() {

@@ -217,7 +217,7 @@ public final class QueryService {
                 .toArray(CompletableFuture<?>[]::new);
         // Never on the event loop, because the application's callback may block.
         return CompletableFuture.allOf(parts)
-                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(responses)), group.callbackExecutor());
+                .thenApplyAsync(_ -> gathered(expected, failed, new TreeMap<>(responses)), group.callbackExecutor());
     }
 
     private static GatheredResponses gathered(
@@ -261,7 +261,7 @@ public final class QueryService {
      */
     public CompletionStage<?> poll(
             String topic, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
-        return poll(topic, bytesMax -> new byte[0], atMost, to, listener);
+        return poll(topic, _ -> new byte[0], atMost, to, listener);
     }
 
     /** As {@link #poll(String, Duration, Optional, Consumer)}, with content. The function {@code content} receives the size limit in bytes. */
@@ -284,7 +284,7 @@ public final class QueryService {
      * @param response is called on the event loop and must not block; its result must fit into a message on a tree link
      */
     public void respond(String topic, Supplier<CompletableFuture<byte[]>> response) {
-        respondTo(topic, content -> response.get());
+        respondTo(topic, _ -> response.get());
     }
 
     /** As {@link #respond}, for a query with content. */
@@ -329,7 +329,7 @@ public final class QueryService {
         Consumer<StateMessage.Answer> unlessChallenged = answer -> verifier.challengeOf(answer.member())
                 .ifPresentOrElse(challenge -> replies.add(answer.member(), challenge), () -> listener.accept(answer));
         return sendAndCollect(question, expected, unlessChallenged, Optional.of(verifier))
-                .thenCompose(over -> replies.finish());
+                .thenCompose(_ -> replies.finish());
     }
 
     private CompletableFuture<Boolean> sendAndCollect(
@@ -347,7 +347,7 @@ public final class QueryService {
         }
         return waiting.over()
                 .completeOnTimeout(true, question.atMostMillis() + FALLBACK_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((over, failure) -> {
+                .whenComplete((_, _) -> {
                     openQueries.remove(question.id());
                     verifier.ifPresent(ResponseVerifier::close);
                 });

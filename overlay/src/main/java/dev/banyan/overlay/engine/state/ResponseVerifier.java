@@ -60,7 +60,7 @@ final class ResponseVerifier {
         queuedBytes.addAndGet(bytes);
         lastVerification = lastVerification
                 .thenRunAsync(() -> then.accept(verify(responses)), executor)
-                .handle((done, failure) -> {
+                .handle((_, failure) -> {
                     if (failure != null) {
                         LOG.warn("cannot verify the responses to query {}", topic, failure);
                     }

@@ -123,7 +123,7 @@ final class SharedTable<T> implements StateTable<T> {
                 List<StateChange<T>> change =
                         member.map(SharedTable.this::change).orElse(List.of());
                 if (!change.isEmpty()) {
-                    return change.get(0);
+                    return change.getFirst();
                 }
             }
             return null;

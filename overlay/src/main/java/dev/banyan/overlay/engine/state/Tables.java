@@ -102,7 +102,7 @@ public final class Tables {
 
     /** Returns a counter that increases after every change of a table, for caching what is derived from it. */
     public LongSupplier revisionOf(String table) {
-        return revisions.computeIfAbsent(table, name -> new AtomicLong())::get;
+        return revisions.computeIfAbsent(table, _ -> new AtomicLong())::get;
     }
 
     /** Visits the entries of a table in the order of their owners. The flag tells whether the owner is still a member. */
@@ -165,7 +165,7 @@ public final class Tables {
     /** Applies a changed entry, or the departure or return of its owner. {@code alive} is whether the owner is a member. */
     public void changed(Entry entry, boolean alive) {
         if (entry.value().isPresent()) {
-            tables.computeIfAbsent(entry.table(), name -> new ConcurrentSkipListMap<>())
+            tables.computeIfAbsent(entry.table(), _ -> new ConcurrentSkipListMap<>())
                     .put(entry.owner(), new Row(entry, alive));
             notifyWatches(entry);
             Lazy<?> feature = featuresByTable.get(entry.table());

@@ -97,7 +97,7 @@ public final class Bundles {
         return job.parts.stream()
                 .filter(part -> part.key().equals(key))
                 .findFirst()
-                .filter(part -> job.applyInput(state -> state.tryBeginDownload(key)))
+                .filter(_ -> job.applyInput(state -> state.tryBeginDownload(key)))
                 .map(part -> new PartDownload(job, part));
     }
 
@@ -286,7 +286,7 @@ public final class Bundles {
         }
 
         void claim() {
-            wiring.tellCoordinator((coordinator, now) -> {
+            wiring.tellCoordinator((coordinator, _) -> {
                 key = new Bundle(coordinator.bundleScope(), parts).key();
                 return List.of();
             });

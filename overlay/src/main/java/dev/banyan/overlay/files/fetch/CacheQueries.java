@@ -72,7 +72,7 @@ final class CacheQueries {
         } else {
             downloads.put(key, download);
             // Queries complete on the event loop.
-            var unused = answer.whenComplete((content, failure) -> {
+            var _ = answer.whenComplete((_, _) -> {
                 downloads.remove(key, download);
                 download.cancel();
             });
@@ -95,7 +95,7 @@ final class CacheQueries {
         TransferId id = wiring.nextId();
         keysByRunningDownload.put(id, key);
         wiring.history().addUnannounced(id, () -> download.status(id));
-        var unused = answer.whenComplete((content, failure) -> {
+        var _ = answer.whenComplete((_, _) -> {
             keysByRunningDownload.remove(id);
             wiring.history().removeUnannounced(id);
         });
@@ -151,7 +151,7 @@ final class CacheQueries {
 
     private static void forwardResult(
             CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
-        var unused = from.whenComplete((content, failure) -> {
+        var _ = from.whenComplete((content, failure) -> {
             if (failure == null) {
                 to.complete(content);
             } else {

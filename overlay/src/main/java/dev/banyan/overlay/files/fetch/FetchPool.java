@@ -43,7 +43,7 @@ final class FetchPool implements Executor {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 LibraryThreads.factory(threadName, true),
-                (task, pool) -> {
+                (_, pool) -> {
                     throw pool.isShutdown()
                             ? new RejectedExecutionException(GroupContext.STOPPED)
                             : new FullException("this node is at its limit of " + threadsMax + " concurrent " + work

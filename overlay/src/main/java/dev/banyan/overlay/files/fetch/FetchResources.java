@@ -38,8 +38,8 @@ public final class FetchResources implements AutoCloseable {
     private final CompletableFuture<Void> migration;
     private final FetchWiring wiring;
     private final Lazy<OriginClient> origin = new Lazy<>(this::createOrigin);
-    private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
-    private volatile Predicate<HttpUrl> isTrustedRegistry = url -> false;
+    private volatile TlsFiles.Source registryTls = _ -> TlsFiles.NONE;
+    private volatile Predicate<HttpUrl> isTrustedRegistry = _ -> false;
 
     /** @param name the node's name, used in thread names */
     public FetchResources(OriginSettings settings, String name, DiskBudget budget) {

@@ -288,8 +288,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
         PendingFetch pending =
                 Objects.requireNonNullElseGet(findPending(FetchCore.keyOf(header)), () -> addUnrequested(header));
-        var unused =
-                closed.thenRun(() -> applyLaterIfTracked(pending.copy, (core, now) -> core.onTransferClosed(header)));
+        var _ = closed.thenRun(() -> applyLaterIfTracked(pending.copy, (core, _) -> core.onTransferClosed(header)));
         return pending.copy;
     }
 
@@ -321,8 +320,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
         pending.copy.setFrom(From.GROUP);
         // Without room the transfer starts anyway, and fails if the disk is really full.
-        CompletableFuture<Void> ready =
-                CompletableFuture.allOf(closed, pending.roomReserved.exceptionally(failure -> null));
+        CompletableFuture<Void> ready = CompletableFuture.allOf(closed, pending.roomReserved.exceptionally(_ -> null));
         return TransferRunner.receive(runner, transfer, store().directory(), Optional.empty(), ready);
     }
 
@@ -554,8 +552,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 lookups.markStale(effect.key());
             }
             if (!pending.roomReserved.isDone()) {
-                var unused = pending.roomReserved.whenComplete(
-                        (done, failure) -> group.runOnLoop(() -> releaseIfUnused(effect.key())));
+                var _ = pending.roomReserved.whenComplete(
+                        (_, _) -> group.runOnLoop(() -> releaseIfUnused(effect.key())));
             }
             releaseIfUnused(effect.key());
         }

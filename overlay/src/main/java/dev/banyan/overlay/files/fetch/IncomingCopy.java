@@ -89,7 +89,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             complete = true;
             notifyAll();
         }
-        submitInput.accept(this, (core, now) -> core.onContentVerified(key));
+        submitInput.accept(this, (core, _) -> core.onContentVerified(key));
     }
 
     /** Verifies the whole content against its digest. Chunk digests prove only that it equals the sender's copy, which may be damaged. */
@@ -148,7 +148,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     }
 
     private void reportDamage() {
-        submitInput.accept(this, (core, now) -> core.onDamaged(key));
+        submitInput.accept(this, (core, _) -> core.onDamaged(key));
     }
 
     /** Call with this object's lock. */

@@ -86,12 +86,12 @@ public final class Preloads {
      */
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
         PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
-        Optional<String> known = options.digest().filter(digest -> options.onlyFromGroup());
+        Optional<String> known = options.digest().filter(_ -> options.onlyFromGroup());
         FetchRequests.Task<Boolean> task = known.isPresent()
                 ? () -> fetchAndSend(
                         known.get(), known.get(), () -> fetches.requests().findInCacheOrGroup(known.get()), preload)
                 : () -> fetchAndSend(check(uri, options), options, preload);
-        var unused = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
+        var _ = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
         return preload.begun();
     }
 
@@ -119,7 +119,7 @@ public final class Preloads {
                         Stream.generate(() -> fetches.requests().submit(drain).toCompletableFuture())
                                 .limit(CHECKS_MAX)
                                 .toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new Entries(lengths, skipped.get()));
+                .thenApply(_ -> new Entries(lengths, skipped.get()));
     }
 
     private void identify(Item item, Map<String, Long> lengths) throws IOException {
@@ -203,7 +203,7 @@ public final class Preloads {
         if (before == null || before.completion().toCompletableFuture().isDone()) {
             next.run();
         } else {
-            before.completion().whenComplete((result, failure) -> afterEarlierPreloads(key, next));
+            before.completion().whenComplete((_, _) -> afterEarlierPreloads(key, next));
         }
     }
 
@@ -229,7 +229,7 @@ public final class Preloads {
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         String key = header.kind().cacheKey().orElseThrow();
         running.put(key, transfer);
-        transfer.completion().whenComplete((result, failure) -> running.remove(key, transfer));
+        transfer.completion().whenComplete((_, _) -> running.remove(key, transfer));
         announcer.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());
         preload.begun().complete(transfer);
     }

@@ -64,7 +64,7 @@ final class UnsizedDownload {
             }
             LOG.warn("cannot share {}: {}", content.request(), e.getMessage());
             store.label(key, content.request().name());
-            store.add(key, file -> {});
+            store.add(key, _ -> {});
         } finally {
             if (!requests.isInUse(key)) {
                 store.space().release(key);

@@ -32,7 +32,7 @@ public final class HookProgramValidator {
 
     private static void requireExecutable(Section receive, String key, List<String> command) {
         if (!command.isEmpty()) {
-            String name = command.get(0);
+            String name = command.getFirst();
             whyNotExecutable(name).ifPresent(reason -> {
                 throw receive.unavailable(
                         key, "must begin with a program that this user can execute, was '" + name + "': " + reason);

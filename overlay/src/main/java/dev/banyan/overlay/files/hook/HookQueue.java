@@ -91,7 +91,7 @@ final class HookQueue {
                 // The deployment runs it again, unless it has been aborted meanwhile.
                 records.remove(record);
             } else if (record.targetHasSameInode() && settings.isEnabledFor(record.source())) {
-                submit(new Job(record, result -> {}));
+                submit(new Job(record, _ -> {}));
             } else {
                 LOG.warn(
                         "dropping the unfinished hook for {} from {}: {}",

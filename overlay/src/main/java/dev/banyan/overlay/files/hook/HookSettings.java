@@ -46,7 +46,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
     /** Reads a program and its arguments; empty for none. */
     public static List<String> command(Section receive, String key) {
         List<String> command = LIFECYCLE_HOOK_KEYS.contains(key) ? receive.texts(key, List.of()) : receive.texts(key);
-        if (!command.isEmpty() && command.get(0).isBlank()) {
+        if (!command.isEmpty() && command.getFirst().isBlank()) {
             throw receive.invalid(
                     key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
         }

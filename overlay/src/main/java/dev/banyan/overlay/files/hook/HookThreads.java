@@ -37,7 +37,7 @@ final class HookThreads {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 transferPool.getThreadFactory(),
-                (task, full) -> transferPool.execute(task));
+                (task, _) -> transferPool.execute(task));
     }
 
     private static ThreadPoolExecutor pool(int count, String name) {

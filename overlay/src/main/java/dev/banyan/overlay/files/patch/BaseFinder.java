@@ -27,7 +27,7 @@ record BaseFinder(Patches.Wiring wiring) {
     List<Base> findReceived(String name) {
         return wiring.receiveDirectory()
                 .get()
-                .filter(directory -> NameRules.current().violation(name).isEmpty())
+                .filter(_ -> NameRules.current().violation(name).isEmpty())
                 .map(directory -> findAt(directory.resolve(name)))
                 .orElse(List.of());
     }
@@ -69,7 +69,7 @@ record BaseFinder(Patches.Wiring wiring) {
 
     /** The cache entry of a key. Marks the entry as recently used, so that caching the new version does not evict it. */
     Optional<Base> findCached(String key) {
-        return wiring.cache().get().flatMap(store -> store.find(key)).map(found -> forCacheKey(key));
+        return wiring.cache().get().flatMap(store -> store.find(key)).map(_ -> forCacheKey(key));
     }
 
     /** The cache entry that a key has or will have. Does not block. */

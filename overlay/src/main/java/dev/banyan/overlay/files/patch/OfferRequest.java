@@ -36,14 +36,14 @@ record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader
             decline.accept(objection.get());
             return;
         }
-        var unused = PatchResources.callAsync(
+        var _ = PatchResources.callAsync(
                         wiring.resources().baseSearchExecutor,
                         () -> header.isOpen()
                                 ? wiring.downloads().get().earlierVersionsOf(header)
                                 : baseFinder.findReceivedOrSent(header.fileName()).stream()
                                         .map(Base::id)
                                         .toList())
-                .exceptionally(failure -> List.of())
+                .exceptionally(_ -> List.of())
                 .thenAccept(bases -> group().runOnLoop(() -> askAfterRandomDelay(
                         bases.stream().limit(Offer.BASES_MAX).toList())));
     }
@@ -69,7 +69,7 @@ record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader
             wiring.queries()
                     .poll(
                             Patches.REPEAT_OFFER_TOPIC,
-                            bytesMax -> query,
+                            _ -> query,
                             TIMEOUT,
                             Optional.of(header.source().name()),
                             response -> exists.set(response.value()

@@ -116,7 +116,7 @@ final class PatchMaker {
             wiring.queries()
                     .poll(
                             Patches.OFFER_TOPIC,
-                            bytesMax -> offer.encode(),
+                            _ -> offer.encode(),
                             RESPONSE_TIMEOUT,
                             Optional.empty(),
                             response -> response.value()
@@ -177,9 +177,9 @@ final class PatchMaker {
         }
         Base base = job.bases.get(index);
         CompletionStage<?> baseIsHere = job.header.isOpen() ? fetchBase(base.id()) : job.targetAvailable;
-        var unused = baseIsHere
-                .thenCompose(ready -> job.targetAvailable)
-                .thenCompose(ready -> PatchResources.callAsync(
+        var _ = baseIsHere
+                .thenCompose(_ -> job.targetAvailable)
+                .thenCompose(_ -> PatchResources.callAsync(
                         wiring.resources().encoderForSize.apply(job.header.fileBytes()), () -> encode(job, base)))
                 .whenComplete((patch, failure) -> {
                     if (failure != null) {
@@ -192,7 +192,7 @@ final class PatchMaker {
 
     private CompletionStage<?> fetchBase(String base) {
         awaitedBases.add(base);
-        return wiring.downloads().get().ensureCached(base).whenComplete((cached, failure) -> awaitedBases.remove(base));
+        return wiring.downloads().get().ensureCached(base).whenComplete((_, _) -> awaitedBases.remove(base));
     }
 
     /** Whether a patch of this node waits for the content with this cache key. */

@@ -37,7 +37,7 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
         List<Base> sent = stored.findSent(name);
         return sent.isEmpty()
                 ? Optional.empty()
-                : Optional.of(sent.get(0).opener().open());
+                : Optional.of(sent.getFirst().opener().open());
     }
 
     @Override
@@ -53,7 +53,7 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
                     wiring.resources().sentVersions.ifPresent(versions -> versions.retain(name, target, content)));
             offer(new NewVersion(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
                     .ifPresent(job -> {
-                        var unused = job.patchChosen.thenRun(transfer::retain);
+                        var _ = job.patchChosen.thenRun(transfer::retain);
                     });
             retainIfSlow(transfer, ownSourceConditions(limitBitsPerSecond));
         });

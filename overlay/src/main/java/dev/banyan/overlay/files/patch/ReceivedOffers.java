@@ -67,7 +67,7 @@ final class ReceivedOffers {
                 .map(reason -> CompletableFuture.completedFuture(Decision.declined(reason)))
                 .orElseGet(
                         () -> PatchResources.callAsync(wiring.resources().baseSearchExecutor, () -> chooseBase(offer))
-                                .exceptionally(failure -> Decision.declined("the previous version is unreadable")));
+                                .exceptionally(_ -> Decision.declined("the previous version is unreadable")));
     }
 
     /** Blocks. */

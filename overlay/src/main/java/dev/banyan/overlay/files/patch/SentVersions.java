@@ -73,7 +73,7 @@ final class SentVersions implements StorageArea {
     List<Base> findBases(String name) {
         String prefix = familyPrefix(name);
         Optional.ofNullable(unfinishedCopies.get(prefix))
-                .ifPresent(copied -> copied.handle((done, failure) -> true)
+                .ifPresent(copied -> copied.handle((_, _) -> true)
                         .completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS)
                         .join());
         return copies().stream()
@@ -92,7 +92,7 @@ final class SentVersions implements StorageArea {
             CompletableFuture<Void> copied =
                     CompletableFuture.runAsync(() -> write(prefix, fingerprint, content), writer);
             unfinishedCopies.put(prefix, copied);
-            var unused = copied.whenComplete((done, failure) -> unfinishedCopies.remove(prefix, copied));
+            var _ = copied.whenComplete((_, _) -> unfinishedCopies.remove(prefix, copied));
         } catch (RejectedExecutionException e) {
             LOG.debug("too many copies are waiting to retain {}", name);
         }
@@ -186,7 +186,7 @@ final class SentVersions implements StorageArea {
     }
 
     private List<Copy> copies() {
-        File[] files = directory.toFile().listFiles((parent, name) -> name.matches("1\\.[0-9a-f]+\\.[-0-9a-f]+"));
+        File[] files = directory.toFile().listFiles((_, name) -> name.matches("1\\.[0-9a-f]+\\.[-0-9a-f]+"));
         return Stream.ofNullable(files)
                 .flatMap(Arrays::stream)
                 .map(file -> new Copy(file.toPath(), file.getName(), file.length(), file.lastModified()))

@@ -249,8 +249,8 @@ public final class Releases {
             return;
         }
         ReceiveCompletion arrival = new ReceiveCompletion(storage, rollback, () -> true);
-        var unused = supply.obtain(rollback, directory)
-                .thenCompose(ready -> storage.<MemberState>runOnDiskPool(() -> {
+        var _ = supply.obtain(rollback, directory)
+                .thenCompose(_ -> storage.<MemberState>runOnDiskPool(() -> {
                     storage.directories().withActivationListener(arrival).rollBack(directory, rollback);
                     return new MemberState.Verified();
                 }))

@@ -76,7 +76,7 @@ public final class VersionSupply {
     /** By file name; at most one for each rollback that this node takes part in, and each command in progress. */
     private final Map<String, AwaitedSupply> awaited = new ConcurrentHashMap<>();
 
-    private volatile Function<TransferHeader, Optional<Arrival>> deploymentAcceptor = header -> Optional.empty();
+    private volatile Function<TransferHeader, Optional<Arrival>> deploymentAcceptor = _ -> Optional.empty();
 
     public VersionSupply(
             String self, QueryService queries, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
@@ -138,17 +138,14 @@ public final class VersionSupply {
                                         attempt == 0 ? 0 : RETRY_DELAY.toMillis(),
                                         TimeUnit.MILLISECONDS)
                                 .thenCompose(holder -> requestFromHolder(request, holder))
-                                .thenCompose(ended -> obtain(rollback, directory, request, holders, attempt + 1))
+                                .thenCompose(_ -> obtain(rollback, directory, request, holders, attempt + 1))
                         : CompletableFuture.completedFuture(null));
     }
 
     /** Completes when the attempt is over, with or without success. */
     private CompletableFuture<Void> requestFromHolder(Request request, String holder) {
         return requestAndAwait(
-                ReceivedDirectories.supplyName(request.name(), request.version()),
-                Optional.empty(),
-                header -> true,
-                () -> {
+                ReceivedDirectories.supplyName(request.name(), request.version()), Optional.empty(), _ -> true, () -> {
                     LOG.info(
                             "downloading version {} of {} from {}",
                             request.version().shortText(),
@@ -178,9 +175,9 @@ public final class VersionSupply {
         if (earlier != null) {
             return earlier.ended().copy();
         }
-        var unused = CompletableFuture.completedFuture(request)
+        var _ = CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
-                .exceptionally(failure -> false)
+                .exceptionally(_ -> false)
                 .thenCompose(isSent -> supply.started()
                         .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
                 .thenAccept(isStarted -> {
@@ -216,8 +213,6 @@ public final class VersionSupply {
                         .filter(supply -> supply.isAnnounced().test(header)
                                 && supply.started().complete(true))
                         .map(supply -> new Arrival(
-                                supply.contentId(),
-                                ContentSink.NONE,
-                                failure -> stopAwaiting(header.fileName(), supply))));
+                                supply.contentId(), ContentSink.NONE, _ -> stopAwaiting(header.fileName(), supply))));
     }
 }

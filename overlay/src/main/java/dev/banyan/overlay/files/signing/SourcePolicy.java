@@ -68,7 +68,7 @@ public final class SourcePolicy {
 
     /** Signs a transfer of this node; empty without certificates, and for downloads and dry runs. Takes about a millisecond. */
     public Optional<TransferSignature> sign(String group, TransferHeader finalHeader, byte[] digest) {
-        return tls.filter(own -> needsSignature(finalHeader)).map(own -> {
+        return tls.filter(_ -> needsSignature(finalHeader)).map(own -> {
             Signer signer = own.signer();
             byte[] statement = statement(group, finalHeader, digest, signer);
             return new TransferSignature(statement, signer.sign(statement).encode());
@@ -224,7 +224,7 @@ public final class SourcePolicy {
             isVerified = true;
             ReplayGuard.Verified verified = accepted.verified();
             releaseSignature = Optional.of(accepted.signature())
-                    .filter(known -> verified.statement().isRelease());
+                    .filter(_ -> verified.statement().isRelease());
             if (header.kind().isRequestedCopy()) {
                 step.run();
             } else {
@@ -249,7 +249,7 @@ public final class SourcePolicy {
                 }
             }
             if (!failures.isEmpty()) {
-                throw failures.get(0);
+                throw failures.getFirst();
             }
             throw rejected("no signature arrived within " + Durations.format(settings.signatureTimeout()) + "; "
                     + header.source().name()

@@ -299,7 +299,7 @@ public final class FileSender implements ReleaseSender {
     /** Sends piped input while this thread reads it, and returns at its end. */
     public Transfer send(String fileName, InputStream content, SendOptions options) {
         Objects.requireNonNull(content, "content");
-        return spool.consume(fileName, content, pipedSender(fileName, options, begun -> {}));
+        return spool.consume(fileName, content, pipedSender(fileName, options, _ -> {}));
     }
 
     private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> begun) {
@@ -447,7 +447,7 @@ public final class FileSender implements ReleaseSender {
             transfer.allowSkippedHooks();
         }
         traces.startSendSpan(transfer.header());
-        var unused = transfer.completion().whenComplete((result, failure) -> {
+        var _ = transfer.completion().whenComplete((_, failure) -> {
             if (failure != null) {
                 traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
             }

@@ -98,7 +98,7 @@ record KindHandlers(
 
         @Override
         public final TransferRunner createRunner(Start start) {
-            Optional<String> refusal = directory.flatMap(path -> refusal());
+            Optional<String> refusal = directory.flatMap(_ -> refusal());
             if (refusal.isPresent()) {
                 return TransferRunner.relayFromMemory(start.parts(), start.core(), refusal.get());
             }
@@ -155,7 +155,7 @@ record KindHandlers(
     /** Accepts only a version that this member has requested. */
     private final class SupplyHandler extends ReceiveDirectoryHandler {
         private final Optional<VersionSupply.Arrival> arrival =
-                directory.flatMap(path -> releases.supply().accept(header));
+                directory.flatMap(_ -> releases.supply().accept(header));
 
         @Override
         public boolean isAuthorisedByRecord() {
@@ -180,7 +180,7 @@ record KindHandlers(
                         start.parts(), start.core(), "this member has not requested that version");
             }
             start.completion().requireContentId(arrival.get().contentId());
-            var unused = start.settled().thenAccept(arrival.get().ended());
+            var _ = start.settled().thenAccept(arrival.get().ended());
             return super.receive(start, path);
         }
 
@@ -197,7 +197,7 @@ record KindHandlers(
         TransferRunner receive(Start start, Path path) {
             // A forged rollback must not make this member download anything.
             CompletableFuture<Boolean> isAuthentic = start.verification()
-                    .map(check -> check.whenReady().thenApplyAsync(done -> check.isAuthentic(), Callbacks.POOL))
+                    .map(check -> check.whenReady().thenApplyAsync(_ -> check.isAuthentic(), Callbacks.POOL))
                     .orElseGet(() -> CompletableFuture.completedFuture(true));
             return receiveAfter(
                     isAuthentic.thenCompose(yes ->

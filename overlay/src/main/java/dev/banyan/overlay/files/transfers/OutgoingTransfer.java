@@ -82,7 +82,7 @@ public final class OutgoingTransfer implements Transfer {
 
     /** Sets the action that starts to copy the content, as a base for later versions. It must not block. */
     public void onRetention(Runnable action) {
-        var unused = retention.thenRun(action);
+        var _ = retention.thenRun(action);
     }
 
     /** Runs the action of {@link #onRetention}, at most once. Any thread. */
@@ -147,8 +147,8 @@ public final class OutgoingTransfer implements Transfer {
     @Override
     public Source<TransferProgress, NotUsed> progress() {
         return Source.tick(Duration.ZERO, PROGRESS_INTERVAL, NotUsed.getInstance())
-                .mapMaterializedValue(cancellable -> NotUsed.getInstance())
-                .map(tick -> progress)
+                .mapMaterializedValue(_ -> NotUsed.getInstance())
+                .map(_ -> progress)
                 .dropRepeated()
                 .takeWhile(p -> !p.done(), true);
     }

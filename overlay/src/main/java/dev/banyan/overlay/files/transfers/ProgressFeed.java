@@ -22,7 +22,7 @@ final class ProgressFeed implements Feed<TransferProgress> {
         this.transfer = transfer;
         this.nextPeriod = CompletableFuture.delayedExecutor(period.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
         this.wake = wake;
-        transfer.completion().whenComplete((result, failure) -> sampleSoon());
+        transfer.completion().whenComplete((_, _) -> sampleSoon());
     }
 
     private void sampleSoon() {

@@ -115,7 +115,7 @@ final class Spool {
                                                 ActorAttributes.IODispatcher().dispatcher())
                                         .and(Attributes.inputBuffer(4, 4))),
                         system.system())
-                .handle((written, failure) ->
+                .handle((_, failure) ->
                         failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
                 .thenCompose(sent -> sent);
     }
@@ -233,7 +233,7 @@ final class Spool {
             if (transfer == null && file.hasChunk()) {
                 OutgoingTransfer begun = begin();
                 transfer = begun;
-                begun.completion().whenComplete((result, failure) -> killSwitch.shutdown());
+                begun.completion().whenComplete((_, _) -> killSwitch.shutdown());
             }
         }
 
@@ -286,7 +286,7 @@ final class Spool {
                 return CompletableFuture.failedStage(sendFailure(name, reason, failure));
             }
             // A transfer closes its file shortly before it reports why it has ended.
-            return begun.completion().handle((result, ended) -> {
+            return begun.completion().handle((_, _) -> {
                 throw endedEarlyFailure(begun, failure);
             });
         }

@@ -60,7 +60,7 @@ public final class TransferActivity {
 
     /** Counts a recipient's report as progress, if the transfer is still running. */
     void recordRecipientReport(TransferId id) {
-        lastProgressNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
+        lastProgressNanos.computeIfPresent(id, (_, _) -> nanoClock.getAsLong());
     }
 
     void changed(TransferEntry before, TransferEntry after) {

@@ -97,7 +97,7 @@ public final class TransferFactory {
                 listener));
         Running entry = new Running(runner, closed);
         running.add(entry);
-        var unused = closed.thenRun(() -> running.remove(entry));
+        var _ = closed.thenRun(() -> running.remove(entry));
         return runner;
     }
 

@@ -179,7 +179,7 @@ public final class TransferHistory {
                 .filter(entry -> entry.header().fileName().equals(fileName)
                         && entry.stage().ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
                 .flatMap(entry -> entry.saved().stream())
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** The outcomes of transfers since this node joined the group. */

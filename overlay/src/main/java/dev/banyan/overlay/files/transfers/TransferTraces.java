@@ -71,7 +71,7 @@ final class TransferTraces {
         TransferTracer.Beginning beginning = new TransferTracer.Beginning(
                 node, group, header.id().toString(), header.source().name(), header.fileName(), header.bytesMin());
         synchronized (this) {
-            spans.computeIfAbsent(header.id(), id -> new Span(activeTracer.begin(beginning, parentContext)));
+            spans.computeIfAbsent(header.id(), _ -> new Span(activeTracer.begin(beginning, parentContext)));
         }
     }
 

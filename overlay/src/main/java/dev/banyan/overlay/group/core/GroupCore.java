@@ -556,7 +556,7 @@ public final class GroupCore {
     private List<NodeId> members() {
         List<NodeId> members = new ArrayList<>();
         members.add(self);
-        attachment.forEachInSubtree((member, parent) -> members.add(member.id()));
+        attachment.forEachInSubtree((member, _) -> members.add(member.id()));
         return members;
     }
 

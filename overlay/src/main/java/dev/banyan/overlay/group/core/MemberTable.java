@@ -117,7 +117,7 @@ final class MemberTable {
             sample = new ContactSample(self);
             natSample = new ContactSample(self);
             state.forEachMember(entry -> MemberEntry.of(entry)
-                    .filter(member -> !entry.owner().equals(self.name()))
+                    .filter(_ -> !entry.owner().equals(self.name()))
                     .ifPresent(this::offer));
         }
         samplesStale = false;
@@ -147,7 +147,7 @@ final class MemberTable {
     int size() {
         int[] count = {0};
         if (state != null) {
-            state.forEachMember(entry -> count[0]++);
+            state.forEachMember(_ -> count[0]++);
         }
         return count[0];
     }

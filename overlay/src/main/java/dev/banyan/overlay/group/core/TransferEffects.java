@@ -21,17 +21,16 @@ final class TransferEffects {
     }
 
     void execute(CoordinatorEffect effect) {
-        if (effect instanceof CoordinatorEffect.SendMessage send) {
-            TreeLink link = links.linkTo(send.peer());
-            if (link != null && link.isWritable()) {
-                actions.send(link.number, send.message());
+        switch (effect) {
+            case CoordinatorEffect.SendMessage send -> {
+                TreeLink link = links.linkTo(send.peer());
+                if (link != null && link.isWritable()) {
+                    actions.send(link.number, send.message());
+                }
             }
-        } else if (effect instanceof CoordinatorEffect.OpenBulkLink open) {
-            openBulkLink(open);
-        } else if (effect instanceof CoordinatorEffect.ReadyToLeave leave) {
-            group.transfersLeft(leave.unanswered());
-        } else {
-            effect.accept(transfers.get());
+            case CoordinatorEffect.OpenBulkLink open -> openBulkLink(open);
+            case CoordinatorEffect.ReadyToLeave leave -> group.transfersLeft(leave.unanswered());
+            default -> effect.accept(transfers.get());
         }
     }
 

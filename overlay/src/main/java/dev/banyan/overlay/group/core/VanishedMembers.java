@@ -40,16 +40,16 @@ final class VanishedMembers {
             return;
         }
         remove(member.name());
-        if (waves.isEmpty() || nowNanos - waves.get(waves.size() - 1).beganNanos() > WAVE_DURATION_NANOS) {
+        if (waves.isEmpty() || nowNanos - waves.getLast().beganNanos() > WAVE_DURATION_NANOS) {
             waves.add(new Wave(nowNanos, new TreeSet<>(order)));
         }
-        Wave latest = waves.get(waves.size() - 1);
+        Wave latest = waves.getLast();
         latest.members().add(member);
         byName.put(member.name(), member);
         if (byName.size() <= LIMIT) {
             return;
         }
-        Wave largest = waves.get(0);
+        Wave largest = waves.getFirst();
         for (Wave wave : waves) {
             largest = wave.members().size() > largest.members().size() ? wave : largest;
         }
@@ -67,12 +67,12 @@ final class VanishedMembers {
     /** Removes the expired members, and returns the others. */
     List<NodeId> members(long nowNanos) {
         while (nextExpiryNanos() <= nowNanos) {
-            waves.remove(0).members().forEach(member -> byName.remove(member.name()));
+            waves.removeFirst().members().forEach(member -> byName.remove(member.name()));
         }
         return List.copyOf(byName.values());
     }
 
     long nextExpiryNanos() {
-        return waves.isEmpty() ? TreeProtocol.NEVER : waves.get(0).beganNanos() + RETENTION_NANOS;
+        return waves.isEmpty() ? TreeProtocol.NEVER : waves.getFirst().beganNanos() + RETENTION_NANOS;
     }
 }

@@ -123,7 +123,7 @@ public record EnrolRequest(
         List<X509Certificate> chain = in.list(CHAIN_MAX, one -> Certificates.decode(one.bytes()));
         byte[] encodedKey = in.bytes();
         PublicKey key =
-                chain.isEmpty() ? decodeP256Key(encodedKey) : chain.get(0).getPublicKey();
+                chain.isEmpty() ? decodeP256Key(encodedKey) : chain.getFirst().getPublicKey();
         EnrolRequest request =
                 new EnrolRequest(purpose, issuerKeyId, name, key, in.text(), in.text(), chain, Declaration.read(in));
         if (!in.hasMore()) {

@@ -83,10 +83,9 @@ public final class Enrolment {
             JoinToken token = join.token();
             return identity.issuer()
                     .filter(known -> !known.keyId().equals(token.issuer().keyId()))
-                    .map(known ->
-                            "its join " + token + " is from another issuer than its stored identity, which it keeps;"
-                                    + " if the cluster was set up again, " + UntrustedCa.remedy(identity.path())
-                                    + "; otherwise remove the token from the configuration");
+                    .map(_ -> "its join " + token + " is from another issuer than its stored identity, which it keeps;"
+                            + " if the cluster was set up again, " + UntrustedCa.remedy(identity.path())
+                            + "; otherwise remove the token from the configuration");
         } catch (IOException | ConfigException e) {
             // A node that has joined does not depend on its token, and renewal reports an unreadable identity.
             return Optional.empty();

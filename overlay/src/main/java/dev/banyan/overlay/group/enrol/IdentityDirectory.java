@@ -74,7 +74,7 @@ public record IdentityDirectory(Path path) {
             SecretFiles.write(Content.of(file, Certificates.newKeyPair()));
         }
         try {
-            return PemFile.read(file).keyCandidates(chain()).get(0).keyPair();
+            return PemFile.read(file).keyCandidates(chain()).getFirst().keyPair();
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
         }
@@ -90,7 +90,7 @@ public record IdentityDirectory(Path path) {
     }
 
     public X509Certificate certificate() throws IOException {
-        return PemFile.readCertificates(files().certificate()).get(0);
+        return PemFile.readCertificates(files().certificate()).getFirst();
     }
 
     /**
@@ -159,7 +159,7 @@ public record IdentityDirectory(Path path) {
                 "cluster",
                 granted.cluster(),
                 "role",
-                Certificates.isEdge(granted.chain().get(0)) ? "edge" : "core",
+                Certificates.isEdge(granted.chain().getFirst()) ? "edge" : "core",
                 "seed-nodes",
                 granted.seedNodes(),
                 "edge-seeds",

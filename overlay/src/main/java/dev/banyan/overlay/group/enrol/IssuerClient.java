@@ -73,7 +73,7 @@ public final class IssuerClient {
 
     /** Completes a handshake with the issuer, or throws the reason why that fails. */
     public void probe() throws EnrolException {
-        withConnection(socket -> true);
+        withConnection(_ -> true);
     }
 
     /** Sends a request once. */
@@ -135,7 +135,7 @@ public final class IssuerClient {
                 mayRetry |= !(e instanceof ProxyException refusal && refusal.isPermanent());
                 String via = proxySettings
                         .proxyFor(DataAddress.parse(address))
-                        .filter(proxy -> !(e instanceof ProxyException))
+                        .filter(_ -> !(e instanceof ProxyException))
                         .map(proxy -> " through the proxy " + proxy)
                         .orElse("");
                 failures.add(address + via + ": "

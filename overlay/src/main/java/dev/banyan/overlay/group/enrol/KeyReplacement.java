@@ -59,7 +59,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
     /** Installs a certificate for the next or the current key; an issuer of an earlier release certifies the current one. */
     public void finish(List<X509Certificate> chain) throws IOException {
         KeyPair certified = Stream.concat(next.stream(), Stream.of(keyPairOf(current)))
-                .filter(keys -> keys.getPublic().equals(chain.get(0).getPublicKey()))
+                .filter(keys -> keys.getPublic().equals(chain.getFirst().getPublicKey()))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the issuer returned a certificate for another key"));
         write(files.certificate(), List.of(certified), chain);

@@ -134,7 +134,7 @@ public final class Renewal {
     public Optional<Status> status(X509Certificate own) {
         Instant due = dueAt(own);
         return issuer.map(known -> new Status(
-                known.addresses(), due, problem.filter(text -> clock.instant().isAfter(due))));
+                known.addresses(), due, problem.filter(_ -> clock.instant().isAfter(due))));
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Renewal {
         KeyReplacement replacement = KeyReplacement.begin(files);
         Signer own = replacement.current();
         EnrolResponse.Granted granted = send(issuer.orElseThrow(), Purpose.RENEW, own, replacement.next(), declaration);
-        X509Certificate renewed = granted.chain().get(0);
+        X509Certificate renewed = granted.chain().getFirst();
         Instant now = clock.instant();
         if (now.isBefore(renewed.getNotBefore().toInstant())
                 || now.isAfter(renewed.getNotAfter().toInstant())) {

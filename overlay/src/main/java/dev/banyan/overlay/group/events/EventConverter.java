@@ -21,30 +21,39 @@ public final class EventConverter {
 
     /** Returns empty for an effect that is not an event for operators. */
     public static Optional<OverlayEvent> of(LiveEffect effect, NodeId self, Instant at) {
-        if (effect instanceof LiveEffect.NeighbourDemoted e) {
-            return Optional.of(demoted(at, e.neighbour(), e.stream(), e.stalledNanos()));
-        } else if (effect instanceof LiveEffect.SubscriberDemoted e) {
-            return Optional.of(demoted(at, self, e.stream(), e.stalledNanos()));
-        } else if (effect instanceof LiveEffect.BlockedByReceiver e) {
-            return Optional.of(new OverlayEvent.ReceiverBlocks(
-                    at,
-                    e.receiver().name(),
-                    e.stream().topic(),
-                    e.stream().publisher().name(),
-                    Duration.ofNanos(e.stalledNanos())));
-        } else if (effect instanceof LiveEffect.DisconnectSubscription e) {
-            return Optional.of(new OverlayEvent.SubscriberCut(
-                    at, e.stream().topic(), e.stream().publisher().name()));
-        } else if (effect instanceof LiveEffect.DemotedByNeighbour e) {
-            return Optional.of(new OverlayEvent.DemotedHere(
-                    at,
-                    e.neighbour().name(),
-                    e.stream().topic(),
-                    e.stream().publisher().name()));
-        } else if (effect instanceof LiveEffect.LimitReached e) {
-            return Optional.of(new OverlayEvent.LiveRefused(at, e.what(), e.setting()));
+        switch (effect) {
+            case LiveEffect.NeighbourDemoted e -> {
+                return Optional.of(demoted(at, e.neighbour(), e.stream(), e.stalledNanos()));
+            }
+            case LiveEffect.SubscriberDemoted e -> {
+                return Optional.of(demoted(at, self, e.stream(), e.stalledNanos()));
+            }
+            case LiveEffect.BlockedByReceiver e -> {
+                return Optional.of(new OverlayEvent.ReceiverBlocks(
+                        at,
+                        e.receiver().name(),
+                        e.stream().topic(),
+                        e.stream().publisher().name(),
+                        Duration.ofNanos(e.stalledNanos())));
+            }
+            case LiveEffect.DisconnectSubscription e -> {
+                return Optional.of(new OverlayEvent.SubscriberCut(
+                        at, e.stream().topic(), e.stream().publisher().name()));
+            }
+            case LiveEffect.DemotedByNeighbour e -> {
+                return Optional.of(new OverlayEvent.DemotedHere(
+                        at,
+                        e.neighbour().name(),
+                        e.stream().topic(),
+                        e.stream().publisher().name()));
+            }
+            case LiveEffect.LimitReached e -> {
+                return Optional.of(new OverlayEvent.LiveRefused(at, e.what(), e.setting()));
+            }
+            default -> {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
     }
 
     private static OverlayEvent demoted(Instant at, NodeId receiver, StreamId stream, long stalledNanos) {
@@ -69,61 +78,78 @@ public final class EventConverter {
 
     /** Returns empty for an internal event. */
     public static Optional<OverlayEvent> of(TreeEvent event, Instant at) {
-        if (event instanceof TreeEvent.ParentChanged e) {
-            return Optional.of(new OverlayEvent.ParentChanged(
-                    at,
-                    e.from().map(NodeId::name),
-                    e.to().map(NodeId::name),
-                    e.cause().name(),
-                    REPAIR_CAUSES.contains(e.cause()),
-                    Duration.ofNanos(e.rttNanos()),
-                    Duration.ofNanos(e.delayToRootNanos()),
-                    Duration.ofNanos(e.detachedNanos()),
-                    e.reason().map(EventConverter::reason)));
-        } else if (event instanceof TreeEvent.Orphaned e) {
-            return Optional.of(new OverlayEvent.Orphaned(
-                    at, e.lostParent().name(), e.cause().name(), e.detail()));
-        } else if (event instanceof TreeEvent.ChildAttached e) {
-            return Optional.of(new OverlayEvent.ChildAttached(at, e.child().name()));
-        } else if (event instanceof TreeEvent.ChildDetached e) {
-            return Optional.of(new OverlayEvent.ChildDetached(at, e.child().name(), e.reason()));
-        } else if (event instanceof TreeEvent.ChildSuspected e) {
-            return Optional.of(new OverlayEvent.ChildSuspected(at, e.child().name(), e.suspected()));
-        } else if (event instanceof TreeEvent.RootChanged e) {
-            return Optional.of(new OverlayEvent.RootChanged(at, e.root().name()));
-        } else if (event instanceof TreeEvent.MemberAttached e) {
-            return Optional.of(new OverlayEvent.MemberAttached(
-                    at, e.member().id().name(), e.parent().name()));
-        } else if (event instanceof TreeEvent.MemberDetached e) {
-            return Optional.of(new OverlayEvent.MemberDetached(at, e.member().name(), e.reason()));
-        } else if (event instanceof TreeEvent.ForeignBuilder e) {
-            return Optional.of(new OverlayEvent.TreeImpaired(
-                    at,
-                    e.peer().name(),
-                    "banyan.tree.protocol is " + e.own() + " on this node and " + e.theirs() + " on "
-                            + e.peer().name()
-                            + ", so they cannot exchange proximity information; use the same protocol on all members"));
-        } else if (event instanceof TreeEvent.GroupOutgrewBuilder e) {
-            return Optional.of(
-                    new OverlayEvent.TreeImpaired(
-                            at,
-                            e.refused().name(),
-                            e.refused().name() + " exceeds the limit of " + e.limit()
-                                    + " members of the tree protocol; raise banyan.tree.narada.member-limit or"
-                                    + " banyan.tree.planned.member-limit, whichever is in use, or set banyan.tree.protocol = nice"));
-        } else if (event instanceof TreeEvent.SearchStalled e) {
-            return Optional.of(new OverlayEvent.TreeImpaired(at, e.node().name(), stalledSearchAdvice(e)));
-        } else if (event instanceof TreeEvent.FoundUnreachable e) {
-            return Optional.of(
-                    new OverlayEvent.TreeImpaired(
-                            at,
-                            e.node().name(),
-                            "other members cannot connect to " + e.node().name() + " at "
-                                    + e.node().displayAddress()
-                                    + ", so it takes no children and gives way as the root until it restarts; open that port, correct"
-                                    + " banyan.link.advertised-host, or set banyan.link.inbound = off if the node can only dial out"));
+        switch (event) {
+            case TreeEvent.ParentChanged e -> {
+                return Optional.of(new OverlayEvent.ParentChanged(
+                        at,
+                        e.from().map(NodeId::name),
+                        e.to().map(NodeId::name),
+                        e.cause().name(),
+                        REPAIR_CAUSES.contains(e.cause()),
+                        Duration.ofNanos(e.rttNanos()),
+                        Duration.ofNanos(e.delayToRootNanos()),
+                        Duration.ofNanos(e.detachedNanos()),
+                        e.reason().map(EventConverter::reason)));
+            }
+            case TreeEvent.Orphaned e -> {
+                return Optional.of(new OverlayEvent.Orphaned(
+                        at, e.lostParent().name(), e.cause().name(), e.detail()));
+            }
+            case TreeEvent.ChildAttached e -> {
+                return Optional.of(new OverlayEvent.ChildAttached(at, e.child().name()));
+            }
+            case TreeEvent.ChildDetached e -> {
+                return Optional.of(new OverlayEvent.ChildDetached(at, e.child().name(), e.reason()));
+            }
+            case TreeEvent.ChildSuspected e -> {
+                return Optional.of(new OverlayEvent.ChildSuspected(at, e.child().name(), e.suspected()));
+            }
+            case TreeEvent.RootChanged e -> {
+                return Optional.of(new OverlayEvent.RootChanged(at, e.root().name()));
+            }
+            case TreeEvent.MemberAttached e -> {
+                return Optional.of(new OverlayEvent.MemberAttached(
+                        at, e.member().id().name(), e.parent().name()));
+            }
+            case TreeEvent.MemberDetached e -> {
+                return Optional.of(
+                        new OverlayEvent.MemberDetached(at, e.member().name(), e.reason()));
+            }
+            case TreeEvent.ForeignBuilder e -> {
+                return Optional.of(
+                        new OverlayEvent.TreeImpaired(
+                                at,
+                                e.peer().name(),
+                                "banyan.tree.protocol is " + e.own() + " on this node and " + e.theirs() + " on "
+                                        + e.peer().name()
+                                        + ", so they cannot exchange proximity information; use the same protocol on all members"));
+            }
+            case TreeEvent.GroupOutgrewBuilder e -> {
+                return Optional.of(
+                        new OverlayEvent.TreeImpaired(
+                                at,
+                                e.refused().name(),
+                                e.refused().name() + " exceeds the limit of " + e.limit()
+                                        + " members of the tree protocol; raise banyan.tree.narada.member-limit or"
+                                        + " banyan.tree.planned.member-limit, whichever is in use, or set banyan.tree.protocol = nice"));
+            }
+            case TreeEvent.SearchStalled e -> {
+                return Optional.of(new OverlayEvent.TreeImpaired(at, e.node().name(), stalledSearchAdvice(e)));
+            }
+            case TreeEvent.FoundUnreachable e -> {
+                return Optional.of(
+                        new OverlayEvent.TreeImpaired(
+                                at,
+                                e.node().name(),
+                                "other members cannot connect to " + e.node().name() + " at "
+                                        + e.node().displayAddress()
+                                        + ", so it takes no children and gives way as the root until it restarts; open that port, correct"
+                                        + " banyan.link.advertised-host, or set banyan.link.inbound = off if the node can only dial out"));
+            }
+            default -> {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
     }
 
     private static String stalledSearchAdvice(TreeEvent.SearchStalled stalled) {

@@ -26,7 +26,7 @@ public final class GroupEvents {
     /** @param bufferSize the number of events that are buffered for each stream or listener */
     public GroupEvents(String self, int bufferSize) {
         this.slow = new SlowReceivers(self, SLOW_RECEIVERS_MAX);
-        this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), count -> {});
+        this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), _ -> {});
     }
 
     /** Records an event and delivers it. */

@@ -45,7 +45,7 @@ final class ControlPort {
     private static boolean staysOpen(Socket socket) {
         try {
             socket.setSoTimeout(PROXY_CLOSE_MILLIS);
-            var unused = socket.getInputStream().read();
+            var _ = socket.getInputStream().read();
             return false;
         } catch (IOException e) {
             return e instanceof SocketTimeoutException;
@@ -58,7 +58,7 @@ final class ControlPort {
      * certificate, so a second handshake must confirm the result.
      */
     static Optional<String> certificateRejection(String address, Function<Socket, Optional<String>> handshake) {
-        return tryHandshake(address, handshake).flatMap(first -> tryHandshake(address, handshake));
+        return tryHandshake(address, handshake).flatMap(_ -> tryHandshake(address, handshake));
     }
 
     private static Optional<String> tryHandshake(String address, Function<Socket, Optional<String>> handshake) {

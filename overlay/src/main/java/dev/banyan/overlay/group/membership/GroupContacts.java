@@ -137,12 +137,12 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
                 .onMessage(Listed.class, this::onListed)
                 .onMessage(MemberChanged.class, this::onMemberChanged)
                 .onMessage(Unreachable.class, this::onUnreachable)
-                .onMessage(AgesChanged.class, m -> onAgesChanged())
-                .onMessage(Settled.class, m -> onSettleTimeout())
-                .onMessage(AskAgain.class, m -> onAskAgain())
+                .onMessage(AgesChanged.class, _ -> onAgesChanged())
+                .onMessage(Settled.class, _ -> onSettleTimeout())
+                .onMessage(AskAgain.class, _ -> onAskAgain())
                 .onMessage(MembersAsked.class, this::onMembersAsked)
                 .onMessage(MembersTold.class, this::onMembersTold)
-                .onSignal(Terminated.class, s -> Behaviors.stopped())
+                .onSignal(Terminated.class, _ -> Behaviors.stopped())
                 .build();
     }
 

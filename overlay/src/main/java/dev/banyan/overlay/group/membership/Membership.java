@@ -245,7 +245,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         ActorRef<ClusterEvent.ClusterDomainEvent> changes =
                 context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new);
         cluster.subscriptions().tell(Subscribe.create(changes, ClusterEvent.ClusterDomainEvent.class));
-        ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, event -> new Removed());
+        ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, _ -> new Removed());
         cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
         subscribe(
                 QuarantinedEvent.class,
@@ -280,13 +280,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Changed.class, this::onChanged)
-                .onMessage(FlushChanges.class, m -> flushChanges())
-                .onMessage(Removed.class, m -> onRemoved())
+                .onMessage(FlushChanges.class, _ -> flushChanges())
+                .onMessage(Removed.class, _ -> onRemoved())
                 .onMessage(Quarantined.class, this::onQuarantined)
                 .onMessage(Stopped.class, this::onStopped)
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
-                .onMessage(Synchronise.class, m -> probeUnsynchronisedPeers())
-                .onMessage(Tick.class, m -> onTick())
+                .onMessage(Synchronise.class, _ -> probeUnsynchronisedPeers())
+                .onMessage(Tick.class, _ -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(GetView.class, this::onGetView)
                 .onMessage(Leaving.class, this::onLeaving)

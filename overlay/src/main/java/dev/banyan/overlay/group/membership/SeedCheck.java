@@ -95,7 +95,7 @@ public final class SeedCheck {
                             check.recordResponse(answer);
                             return Behaviors.same();
                         })
-                        .onAnyMessage(other -> Behaviors.same())
+                        .onAnyMessage(_ -> Behaviors.same())
                         .build(),
                 "seed-check");
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, checked.size()));

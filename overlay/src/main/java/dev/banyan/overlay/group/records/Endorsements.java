@@ -112,7 +112,7 @@ public final class Endorsements {
             if (!own.containsKey(record.id().key())) {
                 RecordSignatures.revocationIn(record)
                         .ifPresent(revocation -> missing.computeIfAbsent(
-                                record.id().key(), key -> RecordSignatures.signRevocation(revocation, authority)));
+                                record.id().key(), _ -> RecordSignatures.signRevocation(revocation, authority)));
             }
         }
         Instant cutoff = Optional.ofNullable(own.get(CUTOFF_KEY))
@@ -153,7 +153,7 @@ public final class Endorsements {
                             || !anchored.computeIfAbsent(
                                     proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
                     .ifPresent(proof -> entries.computeIfAbsent(
-                                    KEY_PREFIX + record.id().author(), key -> new ArrayList<>())
+                                    KEY_PREFIX + record.id().author(), _ -> new ArrayList<>())
                             .add(entryHash(record, proof)));
         }
         return entries;

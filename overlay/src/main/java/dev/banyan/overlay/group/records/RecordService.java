@@ -107,7 +107,7 @@ public final class RecordService implements SideChannel {
 
     private volatile @Nullable Listener listener;
     private volatile boolean stopped;
-    private volatile BiConsumer<RecordId, Optional<DurableRecord>> watcher = (id, record) -> {};
+    private volatile BiConsumer<RecordId, Optional<DurableRecord>> watcher = (_, _) -> {};
 
     /** Creates the service with the result of {@link #load}. Without {@code files}, it keeps records in memory only. */
     public RecordService(

@@ -79,7 +79,7 @@ public final class RecordVisits {
         if (!tryAdmitVisitor(peer)) {
             offered.refuse(LinkReason.BUSY, "too many nodes are comparing records; retry later", List.of());
         } else {
-            offered.accept(new VisitListener(outcome -> releaseVisitor(peer)));
+            offered.accept(new VisitListener(_ -> releaseVisitor(peer)));
         }
     }
 

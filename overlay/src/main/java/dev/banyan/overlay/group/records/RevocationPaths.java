@@ -96,7 +96,7 @@ public record RevocationPaths(
     /** The sentinels of a site share one order of the public members, so that they connect to different ones. */
     private List<String> standbyAddressesBehindNat(List<String> seeds) {
         List<String> sentinels = sentinels().map(NodeId::name).toList();
-        List<String> addresses = Stream.concat(peerAddresses(sentinels.get(0)), seeds.stream())
+        List<String> addresses = Stream.concat(peerAddresses(sentinels.getFirst()), seeds.stream())
                 .distinct()
                 .limit(REDUNDANCY)
                 .toList();

@@ -77,7 +77,7 @@ public final class RevocationSweep {
             boolean isNew = target.address().isPresent() && !visited.containsKey(name);
             attempted &= !isNew;
             if ((isNew || (target.live() && target.address().isPresent())) && visiting.add(name)) {
-                var unused = visit.apply(target.address().get()).thenAccept(outcome -> {
+                var _ = visit.apply(target.address().get()).thenAccept(outcome -> {
                     seemsRunning.put(
                             name,
                             outcome.busy()

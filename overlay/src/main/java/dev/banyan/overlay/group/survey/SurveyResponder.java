@@ -28,14 +28,14 @@ public final class SurveyResponder {
             return Behaviors.receive(SurveyMail.class)
                     .onMessage(SurveyMail.Describe.class, question -> {
                         // Completes on another thread, which only sends the reply.
-                        var unused = position.get().thenAccept(question.replyTo()::tell);
+                        var _ = position.get().thenAccept(question.replyTo()::tell);
                         return Behaviors.same();
                     })
                     .onMessage(SurveyMail.Explain.class, question -> {
                         question.replyTo().tell(PlacementMessages.toMessage(lastPlace.event()));
                         return Behaviors.same();
                     })
-                    .onSignal(Terminated.class, signal -> Behaviors.stopped())
+                    .onSignal(Terminated.class, _ -> Behaviors.stopped())
                     .build();
         });
     }

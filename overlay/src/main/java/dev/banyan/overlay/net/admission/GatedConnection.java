@@ -68,7 +68,7 @@ final class GatedConnection extends AbstractActorWithTimers {
                 .match(
                         Tcp.Register.class,
                         register -> getContext().become(relaying(getContext().watch(register.handler()))))
-                .matchAny(closed -> stop())
+                .matchAny(_ -> stop())
                 .build();
     }
 
@@ -93,15 +93,15 @@ final class GatedConnection extends AbstractActorWithTimers {
                             Timer.IDLE, Timer.IDLE, gate.timeout().dividedBy(IDLE_TICKS));
         }
         return receiveBuilder()
-                .matchEquals(Timer.IDLE, tick -> {
+                .matchEquals(Timer.IDLE, _ -> {
                     boolean backPressured = awaitedAck != null && !gate.isRevoked(addresses.remoteAddress());
                     idleTicks = backPressured || gate.isIdleAllowed(addresses.remoteAddress()) ? 0 : idleTicks + 1;
                     if (idleTicks > IDLE_TICKS) {
                         stop();
                     }
                 })
-                .match(Terminated.class, end -> stop())
-                .matchEquals(TcpMessage.resumeReading(), resume -> !buffered.isEmpty(), resume -> {
+                .match(Terminated.class, _ -> stop())
+                .matchEquals(TcpMessage.resumeReading(), _ -> !buffered.isEmpty(), _ -> {
                     stream.tell(new Tcp.Received(buffered), getSelf());
                     buffered = ByteString.emptyByteString();
                 })

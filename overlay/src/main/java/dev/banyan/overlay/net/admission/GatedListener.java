@@ -124,7 +124,7 @@ final class GatedListener extends AbstractActorWithTimers {
                     unbinding = true;
                     listener.forward(unbind, getContext());
                 })
-                .match(DataArrived.class, data -> slots.markDataReceived(getSender()))
+                .match(DataArrived.class, _ -> slots.markDataReceived(getSender()))
                 .match(Ready.class, this::ready)
                 .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
                 .match(Authenticated.class, known -> forPeer(known.peer(), this::removePending))
@@ -132,7 +132,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 .match(EngineCreated.class, created -> engineCreated(created.engine()))
                 .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
                 .match(TimedOut.class, late -> timedOut(late.connection()))
-                .match(Timer.class, timer -> handOver())
+                .match(Timer.class, _ -> handOver())
                 .match(Terminated.class, end -> terminated(end.actor()))
                 .build();
     }

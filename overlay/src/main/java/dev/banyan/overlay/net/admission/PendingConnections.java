@@ -108,7 +108,7 @@ public final class PendingConnections<C> {
 
     /** Records that a connection has sent data. Ignores one that holds no slot. */
     public void markDataReceived(C connection) {
-        slots.computeIfPresent(connection, (key, slot) -> slot.withData());
+        slots.computeIfPresent(connection, (_, slot) -> slot.withData());
     }
 
     /** Frees the slot of a connection that is authenticated or closed. Ignores one that holds no slot. */

@@ -71,7 +71,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     /** Lets the connection from this peer be silent until a stage completes. An unauthenticated connection still times out. */
     public void allowIdleUntil(InetSocketAddress peer, CompletionStage<?> response) {
         idleAllowedUntil.put(peer, response);
-        response.whenComplete((done, failure) -> idleAllowedUntil.remove(peer, response));
+        response.whenComplete((_, _) -> idleAllowedUntil.remove(peer, response));
     }
 
     /** Lets the connection from this peer time out, even under back-pressure, once the credentials of its latest request are revoked. */

@@ -51,9 +51,9 @@ public final class ProbeScreen<M> {
         if (held.size() == TESTS_MAX && !held.containsKey(address)) {
             return false;
         }
-        List<M> messages = held.computeIfAbsent(address, absent -> new ArrayList<>());
+        List<M> messages = held.computeIfAbsent(address, _ -> new ArrayList<>());
         if (messages.size() == HELD_PER_NODE_MAX) {
-            messages.remove(0);
+            messages.removeFirst();
         }
         messages.add(message);
         return messages.size() == 1;

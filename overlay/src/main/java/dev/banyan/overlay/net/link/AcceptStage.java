@@ -49,7 +49,7 @@ final class AcceptStage implements Stage, OfferedLink {
         timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
         // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
         // connection is refused, it counts towards that limit until its socket closes.
-        connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
+        connection.channel().closeFuture().addListener(_ -> runtime.endHandshake(this));
     }
 
     @Override

@@ -39,8 +39,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         if (server.isOpen()) {
             server.config().setAutoRead(!pause);
             if (pause) {
-                var unused =
-                        server.eventLoop().schedule(() -> pauseOrResume(server), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = server.eventLoop().schedule(() -> pauseOrResume(server), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

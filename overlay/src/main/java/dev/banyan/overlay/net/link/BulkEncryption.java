@@ -82,7 +82,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
             encrypted.writerIndex(into.position());
             if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
                 // The buffer may hold the engine's reply to the peer's close_notify, so it is still sent.
-                var unused = sslHandlerContext.write(encrypted.retain());
+                var _ = sslHandlerContext.write(encrypted.retain());
                 throw new SslClosedEngineException("the TLS session has ended");
             }
             if (result.bytesConsumed() != plain.readableBytes()) {

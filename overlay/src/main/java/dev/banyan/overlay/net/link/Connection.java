@@ -92,7 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         this::isPartitioned)
                 : null;
         this.decoder = new FrameDecoder(new DecoderSink(), rules);
-        this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
+        this.stage = new Draining(Outbound.direct(channel, (_, _) -> {}));
     }
 
     /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#tryReserveSlot}; closing the connection releases the slot. */
@@ -208,7 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         PeerCounters.Counter counter = peers.opened(peerName);
         counter.countReceived(unattributedBytes);
         peerCounter = counter;
-        channel.closeFuture().addListener(done -> peers.closed(counter));
+        channel.closeFuture().addListener(_ -> peers.closed(counter));
         return counter;
     }
 
@@ -220,7 +220,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     void moveToLoop(EventLoop target, Runnable then) {
         channel.deregister()
-                .addListener(gone -> target.register(channel).addListener(done -> {
+                .addListener(_ -> target.register(channel).addListener(done -> {
                     if (!done.isSuccess()) {
                         closeSocket();
                     }
@@ -276,7 +276,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Sends the last frame, if any, and gracefully closes a connection whose handshake has not completed. */
     void closeGracefully(@Nullable ByteBuf lastFrame) {
-        closeGracefully(Outbound.direct(channel, (bytes, sent) -> {}), lastFrame);
+        closeGracefully(Outbound.direct(channel, (_, _) -> {}), lastFrame);
     }
 
     /**
@@ -285,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the frame is best effort
     void closeWithFrame(ByteBuf lastFrame) {
-        setStage(new Draining(Outbound.direct(channel, (bytes, sent) -> {})));
+        setStage(new Draining(Outbound.direct(channel, (_, _) -> {})));
         decoder.stop();
         channel.writeAndFlush(lastFrame);
         closeSocket();
@@ -384,7 +384,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void closeOutput() {
         if (tls != null && channel.isActive()) {
-            tls.closeOutbound().addListener(done -> shutdownOutput());
+            tls.closeOutbound().addListener(_ -> shutdownOutput());
         } else {
             shutdownOutput();
         }
@@ -453,7 +453,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     LinkReason.WRONG_CERTIFICATE,
                     remoteHost() + " identifies itself as " + node.name() + ", but its certificate names " + names);
         }
-        if (!node.isEdge() && Certificates.isEdge(Certificates.ofPeer(session).get(0))) {
+        if (!node.isEdge() && Certificates.isEdge(Certificates.ofPeer(session).getFirst())) {
             throw new HandshakeException(
                     LinkReason.WRONG_CERTIFICATE,
                     node.name() + " identifies itself as a core node, but has the certificate of an edge node");
@@ -499,7 +499,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
             boolean dialled = tls != null && tls.engine().getUseClientMode();
-            Optional<String> foreign = runtime.tls.filter(own -> dialled).flatMap(own -> own.explainUntrustedCa(cause));
+            Optional<String> foreign = runtime.tls.filter(_ -> dialled).flatMap(own -> own.explainUntrustedCa(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
                     foreign.orElse(NodeTls.rootCauseMessage(cause)

@@ -70,7 +70,7 @@ final class FaultLog {
     }
 
     private synchronized Optional<Line> takeDueLine(long nowNanos, Key key) {
-        Entry entry = entries.computeIfAbsent(key, absent -> new Entry(nowNanos));
+        Entry entry = entries.computeIfAbsent(key, _ -> new Entry(nowNanos));
         if (entries.size() > MAX_ENTRIES) {
             entries.remove(entries.keySet().iterator().next());
         }

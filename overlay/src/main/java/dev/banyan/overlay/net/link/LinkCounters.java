@@ -106,7 +106,7 @@ public final class LinkCounters {
      * Undoes {@link #socketOpened} when the channel closes. The channel must be registered with an event loop.
      */
     void decrementOnClose(Channel channel) {
-        channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
+        channel.closeFuture().addListener(_ -> sockets.decrementAndGet());
     }
 
     /**
@@ -121,7 +121,7 @@ public final class LinkCounters {
     void countTreeLink(Channel channel, boolean isOnLan) {
         AtomicInteger links = isOnLan ? lanLinks : otherLinks;
         links.incrementAndGet();
-        channel.closeFuture().addListener(closed -> links.decrementAndGet());
+        channel.closeFuture().addListener(_ -> links.decrementAndGet());
     }
 
     /** Incoming connections. */

@@ -572,7 +572,7 @@ public final class LinkService implements AutoCloseable {
         List<Connection> connections = List.copyOf(runtime.connections);
         CountDownLatch open = new CountDownLatch(connections.size());
         for (Connection connection : connections) {
-            connection.channel().closeFuture().addListener(done -> open.countDown());
+            connection.channel().closeFuture().addListener(_ -> open.countDown());
             connection.loop().execute(connection::stop);
         }
         await(open);

@@ -94,7 +94,7 @@ abstract class Outbound {
             bytes += buffers.get(i).readableBytes();
             channel.write(buffers.get(i));
         }
-        ByteBuf last = buffers.get(buffers.size() - 1);
+        ByteBuf last = buffers.getLast();
         long all = bytes + last.readableBytes();
         channel.write(last).addListener((ChannelFutureListener) done -> written.written(all, done.isSuccess()));
         if (!flushScheduled) {
@@ -107,7 +107,7 @@ abstract class Outbound {
     }
 
     final void runAfterFlush(Runnable then) {
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> then.run());
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) _ -> then.run());
     }
 
     private static final class Direct extends Outbound {

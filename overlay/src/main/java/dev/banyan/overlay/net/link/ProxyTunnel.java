@@ -91,7 +91,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
         if (pending != null) {
             Future<?> timer = context.executor()
                     .schedule(() -> fail(exchange.timedOut(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS);
-            pending.addListener(done -> timer.cancel(false));
+            pending.addListener(_ -> timer.cancel(false));
             context.writeAndFlush(Unpooled.wrappedBuffer(exchange.request()));
         }
     }

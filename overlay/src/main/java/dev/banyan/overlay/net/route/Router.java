@@ -208,7 +208,7 @@ public final class Router {
     private void followPath(Packet packet) {
         List<Integer> ahead = packet.ahead();
         if (!ahead.isEmpty()) {
-            Neighbour next = neighbours.get(ahead.get(0));
+            Neighbour next = neighbours.get(ahead.getFirst());
             if (next != null) {
                 List<Integer> rest = ahead.subList(1, ahead.size());
                 forward(next, new Packet(packet.kind(), packet.bulk(), null, rest, packet.back(), packet.payload()));

@@ -95,7 +95,7 @@ public final class Certificates {
 
     /** Parses DER, or throws {@link IllegalArgumentException}. */
     public static X509Certificate decode(byte[] der) {
-        return der.length > CACHED_BYTES_MAX ? parse(der) : PARSED.get(ByteBuffer.wrap(der.clone()), any -> parse(der));
+        return der.length > CACHED_BYTES_MAX ? parse(der) : PARSED.get(ByteBuffer.wrap(der.clone()), _ -> parse(der));
     }
 
     /** Whether the certificate is small enough to be the key of a cache. */
@@ -130,7 +130,7 @@ public final class Certificates {
      * @param chain the certificate first, then any intermediate CAs; not empty
      */
     public static boolean isAnchored(List<X509Certificate> chain, List<X509Certificate> trusted) {
-        X509Certificate own = chain.get(0);
+        X509Certificate own = chain.getFirst();
         if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isDirectlyIssued(own, ca))) {
             return true;
         }

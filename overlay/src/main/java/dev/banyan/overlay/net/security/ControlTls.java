@@ -61,7 +61,7 @@ final class ControlTls implements SSLEngineProvider {
     static Optional<String> refusal(PeerTrust trust, SSLSession session) {
         return trust.refusal(session)
                 .map(PeerTrust.Refusal::text)
-                .or(() -> Optional.of(Certificates.ofPeer(session).get(0))
+                .or(() -> Optional.of(Certificates.ofPeer(session).getFirst())
                         .filter(Certificates::isEdge)
                         .map(edge -> CertificateNames.of(edge)
                                 + " has the certificate of an edge node, which cannot join the core"));

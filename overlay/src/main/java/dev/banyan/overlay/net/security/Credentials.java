@@ -84,7 +84,7 @@ final class Credentials {
     private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
         requireReadable(security, "key", file);
         try {
-            return PemFile.read(file).keyCandidates(own).get(0).key();
+            return PemFile.read(file).keyCandidates(own).getFirst().key();
         } catch (IOException e) {
             throw security.unavailable(
                     "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());

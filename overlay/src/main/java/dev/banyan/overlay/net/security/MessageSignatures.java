@@ -148,7 +148,7 @@ public final class MessageSignatures {
         rejections.merge(kind, (long) count, Long::sum);
         boolean isDue;
         synchronized (warnings) {
-            isDue = warnings.computeIfAbsent(kind, any -> new WarningBackoff()).shouldLog(System.nanoTime());
+            isDue = warnings.computeIfAbsent(kind, _ -> new WarningBackoff()).shouldLog(System.nanoTime());
         }
         if (isDue) {
             LOG.warn("rejected {}: {}", what, reason);

@@ -95,7 +95,7 @@ public final class NodeTls implements AutoCloseable {
     /** Calls the watcher after each replacement of the credentials, until {@code until} completes. The watcher may block. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
-        var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
+        var _ = until.whenComplete((_, _) -> watchers.remove(watcher));
     }
 
     /** The policy that decides which peers and signatures this node accepts. */

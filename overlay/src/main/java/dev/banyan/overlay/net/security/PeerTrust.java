@@ -44,7 +44,7 @@ public final class PeerTrust {
     /** Adds a further listener like that of {@link #onTrustReduced}, and removes it when {@code until} completes. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
-        var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
+        var _ = until.whenComplete((_, _) -> watchers.remove(watcher));
     }
 
     /** A counter that increases whenever a revocation is added or a trusted CA is removed. */
@@ -115,7 +115,7 @@ public final class PeerTrust {
         if (chain.isEmpty()) {
             return Optional.of(new Refusal(false, "the peer has presented no certificate"));
         }
-        Optional<Refusal> revoked = revocationsCovering(chain.get(0)).stream()
+        Optional<Refusal> revoked = revocationsCovering(chain.getFirst()).stream()
                 .findFirst()
                 .map(revocation -> new Refusal(
                         true,
@@ -126,7 +126,8 @@ public final class PeerTrust {
             return revoked;
         }
         return Optional.of(new Refusal(
-                false, "the CA of " + CertificateNames.of(chain.get(0)) + " is no longer in banyan.security.trusted"));
+                false,
+                "the CA of " + CertificateNames.of(chain.getFirst()) + " is no longer in banyan.security.trusted"));
     }
 
     /** Whether the proof signs these bytes with a certificate from a trusted CA. Checks neither expiry nor revocation. */
@@ -137,12 +138,12 @@ public final class PeerTrust {
     /** Whether a chain leads to a trusted CA. Checks neither expiry nor revocation. */
     public boolean isAnchored(List<X509Certificate> chain) {
         Authorities current = authorities;
-        if (current.anchored().find(chain.get(0)).isPresent()) {
+        if (current.anchored().find(chain.getFirst()).isPresent()) {
             return true;
         }
         boolean anchored = Certificates.isAnchored(chain, current.trusted());
         if (anchored) {
-            current.anchored().put(chain.get(0), true);
+            current.anchored().put(chain.getFirst(), true);
         }
         return anchored;
     }

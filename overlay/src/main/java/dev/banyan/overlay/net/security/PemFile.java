@@ -164,9 +164,10 @@ public record PemFile(Path file, List<Block> blocks) {
                 .filter(Block::isKey)
                 .findFirst()
                 .orElseThrow(() -> new IOException(
-                        blocks.get(0).label().equals(BINARY_LABEL)
+                        blocks.getFirst().label().equals(BINARY_LABEL)
                                 ? binaryFileAdvice()
-                                : "no private key found, only " + blocks.get(0).label()));
+                                : "no private key found, only "
+                                        + blocks.getFirst().label()));
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED")) {
             throw new IOException("the key is encrypted; write an unencrypted copy that only this user can read with:"
                     + " (umask 077; openssl pkey -in " + file + " -out " + file + ".plain)");

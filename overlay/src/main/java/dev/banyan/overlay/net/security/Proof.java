@@ -36,7 +36,7 @@ public final class Proof {
 
     /** The certificate of the claimed signer; not verified. */
     public X509Certificate signer() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     /** The signer's certificate, then any intermediate CAs. */

@@ -28,7 +28,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         List<X509Certificate> certificates = PemFile.readCertificates(certificateFile);
         PrivateKey key;
         try {
-            key = PemFile.read(keyFile).keyCandidates(certificates).get(0).key();
+            key = PemFile.read(keyFile).keyCandidates(certificates).getFirst().key();
         } catch (IOException e) {
             throw new IOException("cannot use the key " + keyFile + ": " + SecretFiles.reason(e), e);
         }
@@ -50,7 +50,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
 
     /** The key's certificate. */
     public X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     /** Signs a statement, which is any byte string that starts with a type tag. The tag prevents confusion between types of statement. */

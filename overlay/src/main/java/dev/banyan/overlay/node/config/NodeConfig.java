@@ -238,7 +238,7 @@ public final class NodeConfig {
             named = named.config().getString(host).isEmpty() ? named.with(host, "localhost") : named;
         }
         // These rules need a certificate, which the node does not have yet, so only their syntax is checked.
-        TopicPermissions unused = TopicPermissions.from(banyan(configured).section("topic"));
+        var _ = TopicPermissions.from(banyan(configured).section("topic"));
         for (String rules : List.of("banyan.topic.from", "banyan.topic.stores", "banyan.topic.purge-from")) {
             named = new OverlaySettings(named.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
         }

@@ -105,7 +105,7 @@ public record NodeSettings(
         SecuritySettings security = SecuritySettings.from(banyan.section("security"));
         DeploySettings deploy = DeploySettings.from(banyan);
         Optional<NodeNames> authorized = Optional.of(new NodeNames(deploy.from()))
-                .filter(names -> security.credentials().isPresent()
+                .filter(_ -> security.credentials().isPresent()
                         && (banyan.has("deploy.from") || !deploy.from().isEmpty()));
         NodeSettings settings = new NodeSettings(
                 name,

@@ -135,7 +135,7 @@ final class ClusterControlPlane implements ControlPlane {
                     unknownMail,
                     gate);
             ActorSystemSetup secured = tls.map(own -> setup.and(
-                            SSLEngineProviderSetup.create(system -> gate.reportingHandshakes(own.controlEngines()))))
+                            SSLEngineProviderSetup.create(_ -> gate.reportingHandshakes(own.controlEngines()))))
                     .orElse(setup);
             ActorSystem<SpawnProtocol.Command> system =
                     ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);
@@ -489,7 +489,7 @@ final class ClusterControlPlane implements ControlPlane {
                         .resolveOne(FLUSH_TIMEOUT)
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(roundTrips).handle((done, failure) -> Done.getInstance());
+        return CompletableFuture.allOf(roundTrips).handle((_, _) -> Done.getInstance());
     }
 
     /** Silences Pekko's warning about each connection that it closes on termination, unless Pekko's log level is DEBUG. */

@@ -84,7 +84,7 @@ final class EdgeControlPlane implements ControlPlane {
     public void join(Node started) {
         node = started;
         started.mail().edgeStarted();
-        var unused = system.system().getWhenTerminated().thenRun(() -> {
+        var _ = system.system().getWhenTerminated().thenRun(() -> {
             if (!stopping) {
                 started.giveUp().accept("its ActorSystem terminated unexpectedly; check the log and restart the node");
             }

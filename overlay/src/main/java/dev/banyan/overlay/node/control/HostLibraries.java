@@ -126,7 +126,7 @@ public final class HostLibraries {
                         .map(all -> all.subList(0, Math.min(parts, all.size()))))
                 .distinct()
                 .toList();
-        return versions.size() == 1 && versions.get(0).isPresent();
+        return versions.size() == 1 && versions.getFirst().isPresent();
     }
 
     /** Empty in a shaded jar, whose manifest describes the application. */

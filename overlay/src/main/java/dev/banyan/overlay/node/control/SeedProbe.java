@@ -60,7 +60,7 @@ public final class SeedProbe {
                 settings.link(),
                 new Identity(settings.cluster(), self),
                 tls,
-                offered -> {},
+                _ -> {},
                 EmulatedNetwork.NONE,
                 System::nanoTime))) {
             return EdgeSeedCheck.run(links, seeds);

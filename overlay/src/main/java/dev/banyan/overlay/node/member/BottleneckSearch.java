@@ -144,7 +144,7 @@ final class BottleneckSearch {
                     .findFirst()
                     .ifPresent(link -> delayed.add(new Supply(peer.name(), theirs, link)));
         }
-        String largest = peers.get(0).name();
+        String largest = peers.getFirst().name();
         if (receiveRate(own) > 0 && (delayed.isEmpty() || sample(largest).equals(TransferSample.NONE))) {
             return examine(largest);
         }
@@ -167,8 +167,8 @@ final class BottleneckSearch {
             return blame(Cause.DOWNLINK, node);
         }
         return causes.isEmpty()
-                ? new Bottleneck(recipient, Cause.LINK, delayed.get(0).name(), node, "")
-                : causes.get(0);
+                ? new Bottleneck(recipient, Cause.LINK, delayed.getFirst().name(), node, "")
+                : causes.getFirst();
     }
 
     private Optional<Bottleneck> causeAtSupplier(Supply supply) {

@@ -77,7 +77,7 @@ public final class GroupMember implements Group {
 
     private GroupMember(MemberFeatures features) {
         this.features = features;
-        this.joined = Callbacks.onCallbackThread(features.lifecycle.joined().thenApply(done -> this));
+        this.joined = Callbacks.onCallbackThread(features.lifecycle.joined().thenApply(_ -> this));
     }
 
     /**
@@ -188,8 +188,7 @@ public final class GroupMember implements Group {
     /** The link address of a member, unless the member only dials out or is behind NAT. */
     public Optional<String> publicLinkAddressOf(NodeId member) {
         return linkAddressOf(member)
-                .filter(address ->
-                        member.isDialable() && !connectivityOf(member).isBehindNat());
+                .filter(_ -> member.isDialable() && !connectivityOf(member).isBehindNat());
     }
 
     /** The names of the members behind NAT in this node's site, including this node; empty unless this node is behind NAT. */
@@ -295,7 +294,7 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options) {
-        return send(fileName, content, options, started -> {});
+        return send(fileName, content, options, _ -> {});
     }
 
     @Override

@@ -70,8 +70,7 @@ final class LostMembers {
     private void add(String name, Instant now) {
         lost.computeIfAbsent(
                 name,
-                absent ->
-                        new LostMember(name, now.truncatedTo(ChronoUnit.SECONDS).toString(), labels.apply(name)));
+                _ -> new LostMember(name, now.truncatedTo(ChronoUnit.SECONDS).toString(), labels.apply(name)));
     }
 
     private void prune(Instant now) {

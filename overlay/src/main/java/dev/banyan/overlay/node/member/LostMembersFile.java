@@ -29,7 +29,7 @@ final class LostMembersFile {
         Content {
             for (LostMember member : members) {
                 Objects.requireNonNull(member.name(), "name");
-                var unused = Instant.parse(member.since());
+                var _ = Instant.parse(member.since());
             }
         }
     }

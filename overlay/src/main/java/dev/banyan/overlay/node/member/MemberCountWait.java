@@ -56,7 +56,7 @@ final class MemberCountWait {
     /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
     CompletableFuture<Done> await(Duration atMost) {
         poll();
-        return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
+        return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(_ -> {
             String found = "group " + group + " has " + lastCount + " of " + wanted + " members";
             throw new OverlayException(
                     hasLeft.getAsBoolean()

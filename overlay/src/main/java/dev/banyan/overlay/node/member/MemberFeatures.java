@@ -167,12 +167,7 @@ final class MemberFeatures {
                         host.signatures(),
                         services.signing(),
                         patterns -> state.questions()
-                                .poll(
-                                        SIGNED_TOPICS,
-                                        max -> patterns,
-                                        ANNOUNCEMENT_TIMEOUT,
-                                        Optional.empty(),
-                                        answer -> {}),
+                                .poll(SIGNED_TOPICS, _ -> patterns, ANNOUNCEMENT_TIMEOUT, Optional.empty(), _ -> {}),
                         stored -> durableTopics.isStored(stored),
                         2 * topic.unfinishedLimitBytes(),
                         topic.lostLimit()));

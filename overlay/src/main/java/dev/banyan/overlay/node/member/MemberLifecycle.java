@@ -56,7 +56,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     /** Completes when this node has a position in the tree and knows the topic stores. */
     CompletionStage<?> joined() {
-        return features.sessions.placed().thenCompose(done -> storesDiscovered);
+        return features.sessions.placed().thenCompose(_ -> storesDiscovered);
     }
 
     /** When this node last became the root or, if it never has, when it joined the group. */
@@ -108,7 +108,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     void stopFeatures() {
         stopDeployments();
-        CompletableFuture<Void> unused = features.durableTopics.stop();
+        var _ = features.durableTopics.stop();
         features.history.whenStarted(started -> started.close());
         features.events.close();
     }

@@ -61,7 +61,7 @@ final class MemberList {
     /** Whether any member has {@link #vanished}. Does not build the list, which is costly in a large group. */
     boolean hasVanished() {
         AtomicBoolean found = new AtomicBoolean();
-        tables.forEach(MemberEntry.TABLE, (entry, alive) -> {
+        tables.forEach(MemberEntry.TABLE, (_, alive) -> {
             if (!alive) {
                 found.set(true);
             }
@@ -74,12 +74,12 @@ final class MemberList {
         Map<NodeId, String> stated = new HashMap<>();
         tables.forEach(
                 MemberEntry.TABLE,
-                (entry, alive) -> entry.value()
+                (entry, _) -> entry.value()
                         .flatMap(value -> MemberEntry.decode(entry.owner(), value))
                         .ifPresent(member -> stated.put(member.id(), member.buildVersion())));
         Map<String, String> versions = new HashMap<>();
         // Sorted, so that the newest incarnation decides while the cluster lists two.
-        all().forEach(member -> versions.compute(member.name(), (name, earlier) -> stated.get(member)));
+        all().forEach(member -> versions.compute(member.name(), (_, _) -> stated.get(member)));
         return versions;
     }
 

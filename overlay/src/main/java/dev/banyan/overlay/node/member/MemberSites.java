@@ -44,13 +44,13 @@ final class MemberSites {
         tables.forEach(
                 SiteSettings.TABLE,
                 (entry, alive) -> entry.value()
-                        .filter(value -> alive)
+                        .filter(_ -> alive)
                         .ifPresent(value ->
                                 sites.put(entry.owner(), siteSettings.of(value).path())));
         tables.forEach(
                 MemberEntry.TABLE,
                 (entry, alive) -> entry.value()
-                        .filter(value -> alive)
+                        .filter(_ -> alive)
                         .flatMap(value -> MemberEntry.decode(entry.owner(), value))
                         .ifPresent(
                                 member -> sites.put(entry.owner(), member.site().path())));

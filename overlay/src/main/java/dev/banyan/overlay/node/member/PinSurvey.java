@@ -130,9 +130,9 @@ public final class PinSurvey {
                 .toList();
         if (!refusals.isEmpty()) {
             throw new OverlayException("cannot pin " + page.part().name() + " on "
-                    + refusals.get(0).getKey()
+                    + refusals.getFirst().getKey()
                     + (refusals.size() > 1 ? " and " + (refusals.size() - 1) + " more" : "") + ": "
-                    + refusals.get(0).getValue().refusal().replaceAll("\\p{Cc}", " "));
+                    + refusals.getFirst().getValue().refusal().replaceAll("\\p{Cc}", " "));
         }
     }
 
@@ -169,7 +169,7 @@ public final class PinSurvey {
 
     private synchronized Reply receive(Page page) {
         // A member without a cache does not refuse here: the subsequent transfer fails on it, and reports the reason.
-        Optional<Pins> pins = ownPins.get().filter(any -> !page.source().equals(self));
+        Optional<Pins> pins = ownPins.get().filter(_ -> !page.source().equals(self));
         if (pins.isEmpty()) {
             return new Reply("", 0);
         }

@@ -39,7 +39,7 @@ final class RoundTrips {
         queries.leaveUnsigned(TOPIC);
         this.coordinates = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
-        coordinates.answerLater(question -> readTree(Attachment::coordinate));
+        coordinates.answerLater(_ -> readTree(Attachment::coordinate));
     }
 
     /**

@@ -130,6 +130,6 @@ final class SessionSignatures implements StateSignatures {
     /** Runs {@code work} on a pool, and passes its result to {@code then} on the event loop. An exception fails the session. */
     private <T> void offLoop(Supplier<T> work, Consumer<T> then) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(work, Callbacks.POOL);
-        var unused = result.whenComplete((value, failure) -> group.runOnLoop(() -> then.accept(result.join())));
+        var _ = result.whenComplete((_, _) -> group.runOnLoop(() -> then.accept(result.join())));
     }
 }

@@ -40,12 +40,12 @@ final class StoppedMembers {
     }
 
     void announceOwnStop() {
-        var unused = tables.reservedTable(TABLE, TopicCodec.text()).put("signal");
+        var _ = tables.reservedTable(TABLE, TopicCodec.text()).put("signal");
     }
 
     /** Updates the list and returns it, sorted by name. */
     synchronized List<LostMember> refresh(Instant now) {
-        tables.forEach(TABLE, (entry, alive) -> {
+        tables.forEach(TABLE, (entry, _) -> {
             if (stopped.size() < MEMBERS_MAX) {
                 stopped.computeIfAbsent(
                         entry.owner(), name -> new LostMember(name, now.toString(), labels.apply(name)));

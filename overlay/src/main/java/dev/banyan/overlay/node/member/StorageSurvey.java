@@ -34,7 +34,7 @@ public final class StorageSurvey {
     StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
         this.usage = usage;
         this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
-        questions.answer(query -> ownUsage());
+        questions.answer(_ -> ownUsage());
     }
 
     private synchronized StorageUsage ownUsage() {

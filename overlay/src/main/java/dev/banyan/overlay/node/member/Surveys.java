@@ -60,11 +60,11 @@ final class Surveys {
             QueryService.RESERVED_PREFIX + "position", SurveyCodec::decodePosition, ControlSurvey::askPosition);
     private static final Kind<Optional<OverlayEvent>> LAST_CHANGE = new Kind<>(
             QueryService.RESERVED_PREFIX + "last-change",
-            (member, response) -> SurveyCodec.decodeLastChange(response),
+            (_, response) -> SurveyCodec.decodeLastChange(response),
             ControlSurvey::askLastChange);
     private static final Kind<Integer> MEMBER_COUNT = new Kind<>(
             StateMessage.Asked.TO_ROOT_PREFIX + "member-count",
-            (member, response) -> SurveyCodec.decodeMemberCount(response),
+            (_, response) -> SurveyCodec.decodeMemberCount(response),
             ControlSurvey::askMemberCount);
 
     private final QueryService queries;
@@ -169,7 +169,7 @@ final class Surveys {
 
     /** Runs {@code task} after the delay, unless {@code done} completes first. */
     private static void scheduleUnlessDone(CompletableFuture<?> done, Duration delay, Runnable task) {
-        var unused = done.thenApply(result -> false)
+        var _ = done.thenApply(_ -> false)
                 .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
                 .thenAccept(isDue -> {
                     if (isDue) {

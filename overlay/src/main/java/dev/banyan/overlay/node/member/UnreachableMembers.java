@@ -99,7 +99,7 @@ public final class UnreachableMembers {
 
     /** Records the failed and returned members that are not in this node's cluster. */
     public void observeTable() {
-        var unused = stopped.refresh(Instant.now());
+        var _ = stopped.refresh(Instant.now());
         if (!lost.isEmpty() || members.hasVanished()) {
             lost.observeTable(Instant.now(), outsideCluster(members.vanished()), outsideCluster(members.all()));
         }

@@ -40,7 +40,7 @@ final class UnsignedMembers {
         Set<String> unsigned = new TreeSet<>(members);
         unsigned.addAll(rejected);
         unsigned.remove(self);
-        tables.forEach(StateCore.MEMBER_TABLE, (entry, alive) -> {
+        tables.forEach(StateCore.MEMBER_TABLE, (entry, _) -> {
             if (entry.seal().isPresent()) {
                 unsigned.remove(entry.owner());
                 rejected.remove(entry.owner());

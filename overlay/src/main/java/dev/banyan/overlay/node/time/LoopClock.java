@@ -121,7 +121,7 @@ public final class LoopClock implements NodeClock {
 
         void schedule(long delayNanos) {
             try {
-                var unused = key.loop().schedule(this::onTickDue, delayNanos, TimeUnit.NANOSECONDS);
+                var _ = key.loop().schedule(this::onTickDue, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The node is stopping, and its clock stops following the loop next.
             }

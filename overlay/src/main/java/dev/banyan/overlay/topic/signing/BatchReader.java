@@ -213,14 +213,12 @@ public final class BatchReader {
     private @Nullable Held[] takeSignedMessages(BatchSignature signature) {
         @Nullable Held[] batch = new @Nullable Held[signature.count()];
         int index = batch.length - 2;
-        while (index >= 0
-                && !held.isEmpty()
-                && held.get(held.size() - 1).digest().equals(signature.digest(index))) {
-            batch[index--] = held.remove(held.size() - 1);
+        while (index >= 0 && !held.isEmpty() && held.getLast().digest().equals(signature.digest(index))) {
+            batch[index--] = held.removeLast();
         }
         if (index >= 0 && !held.isEmpty()) {
             Map<ByteBuffer, Deque<Held>> byDigest = new HashMap<>();
-            held.forEach(message -> byDigest.computeIfAbsent(message.digest(), any -> new ArrayDeque<>())
+            held.forEach(message -> byDigest.computeIfAbsent(message.digest(), _ -> new ArrayDeque<>())
                     .add(message));
             for (; index >= 0; index--) {
                 Deque<Held> equal = byDigest.get(signature.digest(index));
@@ -249,7 +247,7 @@ public final class BatchReader {
     /** Concatenates a run, copying only if its messages are not adjacent. A view stays valid, because {@link #compact} replaces the buffer. */
     private AuthenticMessages join(long last, List<Held> run) {
         ByteBuffer view = ByteBuffer.wrap(buffer);
-        int start = run.get(0).offset();
+        int start = run.getFirst().offset();
         int length = 0;
         long micros = Long.MIN_VALUE;
         boolean isAdjacent = true;
@@ -273,7 +271,7 @@ public final class BatchReader {
 
     /** Frees the bytes before the first message that is still needed. */
     private void compact() {
-        int from = held.isEmpty() ? scanned : held.get(0).offset();
+        int from = held.isEmpty() ? scanned : held.getFirst().offset();
         if (from > 0 || size == 0) {
             buffer = from == size ? NO_BYTES : Arrays.copyOfRange(buffer, from, size);
             size -= from;

@@ -142,7 +142,7 @@ public final class BatchVerifier {
                         .bytes(content)
                         .bytes(signature.proof().encode())
                         .toBytes()),
-                any -> signatures.verify(MessageSignatures.Kind.TOPIC, group, node, content, signature.proof())
+                _ -> signatures.verify(MessageSignatures.Kind.TOPIC, group, node, content, signature.proof())
                         != MessageSignatures.Verdict.FORGED);
     }
 }

@@ -104,8 +104,8 @@ public final class SignedStreams implements LiveStreams {
                     .declared()
                     .thenCompose(patterns -> patterns.map(wiring.announce())
                             .orElse(CompletableFuture.completedStage(true))
-                            .thenApply(any -> true))
-                    .exceptionally(left -> false);
+                            .thenApply(_ -> true))
+                    .exceptionally(_ -> false);
         }
         return announced;
     }

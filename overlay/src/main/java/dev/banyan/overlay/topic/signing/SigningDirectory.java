@@ -83,7 +83,7 @@ public final class SigningDirectory {
                 publishers.rules().stream().map(TopicRules.Rule::pattern).toList();
         this.records = records;
         this.ready = new Lazy<>(() -> records.received()
-                .thenApply(any -> true)
+                .thenApply(_ -> true)
                 .completeOnTimeout(false, RECORDS_WAIT.toMillis(), TimeUnit.MILLISECONDS));
         requireSigning(restricted);
     }
@@ -91,7 +91,7 @@ public final class SigningDirectory {
     /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #recordChanged}. */
     public void start() {
         if (!restricted.isEmpty() || declarations.containsKey(self)) {
-            var unused = records.received().thenRun(declared::start);
+            var _ = records.received().thenRun(declared::start);
         }
     }
 
@@ -110,7 +110,7 @@ public final class SigningDirectory {
                 CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                         .execute(() -> {
                             redeclaring.set(false);
-                            var unused = declare();
+                            var _ = declare();
                         });
             }
         }
@@ -132,7 +132,7 @@ public final class SigningDirectory {
             return CompletableFuture.completedFuture(false);
         }
         return records.write(PATTERNS_KEY, after.isEmpty() ? new byte[0] : encodePatterns(after))
-                .handle((written, failure) -> {
+                .handle((_, failure) -> {
                     if (failure != null) {
                         LOG.warn(
                                 "cannot tell publishers to sign the topics of banyan.topic.from: {}",
@@ -147,7 +147,7 @@ public final class SigningDirectory {
      * for {@link #requireSigning(byte[])}.
      */
     CompletableFuture<Optional<byte[]>> declared() {
-        return ready().thenCompose(any -> declared.get())
+        return ready().thenCompose(_ -> declared.get())
                 .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
     }
 
@@ -222,7 +222,7 @@ public final class SigningDirectory {
                 ? records.write(CERTIFICATES_KEY, encode(all))
                 : CompletableFuture.failedFuture(
                         new IllegalStateException(PUBLISHERS_MAX + " other nodes have recorded theirs"));
-        var unused = written.exceptionally(failure -> {
+        var _ = written.exceptionally(failure -> {
             LOG.warn(
                     "cannot record this node's certificate, so its stored messages will not outlast a rotation of the CA: {}",
                     failure.getMessage());

@@ -86,7 +86,7 @@ final class SigningStream implements OutgoingStream {
             queuedBytes += messages.readableBytes();
             if (!isDraining) {
                 isDraining = true;
-                var unused = directory.ready().thenRunAsync(this::drain, ListenerThreads.POOL);
+                var _ = directory.ready().thenRunAsync(this::drain, ListenerThreads.POOL);
             } else if (queuedBytes >= BatchSignature.BYTES_MAX / 2) {
                 resume();
             }
@@ -211,7 +211,7 @@ final class SigningStream implements OutgoingStream {
         String node = stream().publisher().name();
         Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
         if (directory.isRestrictedSomewhere(stream().topic()) && !directory.hasRecorded(node, proof.signer())) {
-            var unused = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
+            var _ = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
                 if (stored) {
                     directory.record(proof.signer());
                 }

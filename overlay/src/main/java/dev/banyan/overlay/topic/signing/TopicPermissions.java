@@ -46,8 +46,8 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
     /** The key of a setting that restricts something, if there is one. */
     public Optional<String> firstRestrictingKey() {
         return Optional.of("from")
-                .filter(key -> !publishers.isEmpty())
-                .or(() -> Optional.of("stores").filter(key -> !stores.isEmpty()))
-                .or(() -> Optional.of("purge-from").filter(key -> !purgers.isEmpty()));
+                .filter(_ -> !publishers.isEmpty())
+                .or(() -> Optional.of("stores").filter(_ -> !stores.isEmpty()))
+                .or(() -> Optional.of("purge-from").filter(_ -> !purgers.isEmpty()));
     }
 }

@@ -156,7 +156,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             if (announced.isDone()) {
                 listener.ready();
             } else {
-                var unused = announced.thenRun(() -> unlessClosed(listener::ready));
+                var _ = announced.thenRun(() -> unlessClosed(listener::ready));
             }
         });
     }
@@ -167,7 +167,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             if (wiring.verifier().restricts(stream.topic())) {
                 StreamState state = open.computeIfAbsent(
                         stream,
-                        any -> Objects.requireNonNullElseGet(ended.remove(stream), () -> new StreamState(stream)));
+                        _ -> Objects.requireNonNullElseGet(ended.remove(stream), () -> new StreamState(stream)));
                 withAccounting(state, () -> state.started(at.number(), fromNumber));
             } else {
                 listener.started(stream, at, fromNumber);

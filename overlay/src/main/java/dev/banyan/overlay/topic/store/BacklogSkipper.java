@@ -71,8 +71,8 @@ final class BacklogSkipper implements StoreListing.Owner {
             candidates.clear();
             newest.forEach(summary -> candidates.put(summary.stream(), summary));
         }
-        position.compact(0, bookmark -> false);
-        position.makeRoom(bookmark -> false);
+        position.compact(0, _ -> false);
+        position.makeRoom(_ -> false);
     }
 
     private static StreamSummary moreAccurate(StreamSummary one, StreamSummary other) {

@@ -28,10 +28,10 @@ final class ChunkDeleter {
                 "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",
                 row -> new Head(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)),
                 stream);
-        if (found.isEmpty() || found.get(0).first() > upTo) {
+        if (found.isEmpty() || found.getFirst().first() > upTo) {
             return 0;
         }
-        Head head = found.get(0);
+        Head head = found.getFirst();
         long last = head.last();
         long micros = head.micros();
         long size = head.bytes() + MessageDatabase.ROW_BYTES;
@@ -70,7 +70,7 @@ final class ChunkDeleter {
     /** Returns null for a corrupt chunk, which must not get a new checksum. */
     private @Nullable Chunk readIntact(long id) throws SQLException {
         StoredChunk stored = sql.query("SELECT * FROM chunks WHERE id = ?", StoredChunk::read, id)
-                .get(0);
+                .getFirst();
         return stored.intact() ? stored.chunk() : null;
     }
 
@@ -78,7 +78,7 @@ final class ChunkDeleter {
     private void markMissing(long stream, long from, long to) throws SQLException {
         NumberRanges synced = sql.query(
                         "SELECT synced FROM streams WHERE id = ?", row -> NumberRanges.decode(row.getBytes(1)), stream)
-                .get(0);
+                .getFirst();
         sql.update(
                 "UPDATE streams SET synced = ? WHERE id = ?",
                 synced.minus(from, to).encode(),

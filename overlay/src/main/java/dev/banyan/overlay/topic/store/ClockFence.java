@@ -53,7 +53,7 @@ final class ClockFence {
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */
     boolean tryPass(KnownStore store, long stamp, long target, Runnable responded) {
-        Peer peer = peers.computeIfAbsent(store, any -> new Peer());
+        Peer peer = peers.computeIfAbsent(store, _ -> new Peer());
         if (peer.clock >= stamp) {
             return true;
         }

@@ -30,7 +30,7 @@ final class CursorIssuer {
         this.context = context;
         this.position = position;
         this.request = request;
-        this.coveredStoresDigest = request.cursor().filter(cursor -> position.skipUpToStamp > 0).stream()
+        this.coveredStoresDigest = request.cursor().filter(_ -> position.skipUpToStamp > 0).stream()
                 .mapToInt(ReplayCursor::stores)
                 .findFirst();
         this.issuedStamp = position.skipUpToStamp;

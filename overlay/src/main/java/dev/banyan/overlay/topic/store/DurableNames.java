@@ -87,7 +87,7 @@ final class DurableNames {
 
     /** Returns the attempts of a name that is in use. Any thread. */
     DeliveryAttempts attempts(String name) {
-        return attempts.computeIfAbsent(name, any -> new DeliveryAttempts(attemptsFile(name), disk));
+        return attempts.computeIfAbsent(name, _ -> new DeliveryAttempts(attemptsFile(name), disk));
     }
 
     private Path attemptsFile(String name) {

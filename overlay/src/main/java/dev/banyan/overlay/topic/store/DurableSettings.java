@@ -39,7 +39,7 @@ public record DurableSettings(
         }
         for (String pattern : patterns) {
             try {
-                TopicFilter unused = new TopicFilter(pattern);
+                var _ = new TopicFilter(pattern);
             } catch (IllegalArgumentException e) {
                 throw topic.invalid("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
             }

@@ -60,7 +60,7 @@ final class DurableSurvey {
         Map<String, byte[]> responses = new ConcurrentHashMap<>();
         // Without stores, the other members have nothing to add.
         Optional<String> only = Optional.of(context.host.node())
-                .filter(self -> context.catalog.all().isEmpty());
+                .filter(_ -> context.catalog.all().isEmpty());
         return queries.poll(QUERY, TIMEOUT, only, answer -> {
                     if (answer.failure().isEmpty()) {
                         responses.put(
@@ -69,7 +69,7 @@ final class DurableSurvey {
                     }
                 })
                 .thenApplyAsync(
-                        over -> combine(only.isPresent() ? List.of() : members, new TreeMap<>(responses)),
+                        _ -> combine(only.isPresent() ? List.of() : members, new TreeMap<>(responses)),
                         context.host.threads());
     }
 
@@ -111,7 +111,7 @@ final class DurableSurvey {
             store.access(
                     database -> database.largestTopics(context.host.node(), ROWS_MAX),
                     topics::complete,
-                    cause -> topics.complete(List.of()));
+                    _ -> topics.complete(List.of()));
         }
         List<CompletableFuture<DurableReport.DurableSubscriber>> lags = names.positions().entrySet().stream()
                 .limit(ROWS_MAX)
@@ -120,7 +120,7 @@ final class DurableSurvey {
         return CompletableFuture.allOf(lags.toArray(CompletableFuture<?>[]::new))
                 .thenCombine(
                         topics,
-                        (all, stored) -> encode(
+                        (_, stored) -> encode(
                                 stored,
                                 lags.stream()
                                         .map(CompletableFuture::join)
@@ -195,7 +195,7 @@ final class DurableSurvey {
                     bookmark.done = Math.max(bookmark.done, Math.min(bookmark.known, removed.upTo()));
                 }
             }
-            if (!copy.makeRoom(bookmark -> false)) {
+            if (!copy.makeRoom(_ -> false)) {
                 ended.complete(false);
             }
         }

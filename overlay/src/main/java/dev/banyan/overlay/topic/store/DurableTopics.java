@@ -160,8 +160,7 @@ public final class DurableTopics implements PacketListener {
             wiring.queries()
                     .poll(QUERY, this::exportStores, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
                         responded.set(true);
-                        var unused = learnStores(parent, answer)
-                                .whenComplete((done, failure) -> end.accept(failure == null));
+                        var _ = learnStores(parent, answer).whenComplete((_, failure) -> end.accept(failure == null));
                     })
                     .thenRun(() -> {
                         if (responded.get()) {

@@ -68,7 +68,7 @@ final class KeyClaimant implements StoreContext.Activity {
             beginRound();
         } else if (result.isDone() && context.host.hasElapsed(RENEWAL_INTERVAL, renewedNanos)) {
             renewedNanos = context.host.nanos();
-            context.askAll(stores().stream().filter(KnownStore::online).toList(), request.renewal(), unused -> {});
+            context.askAll(stores().stream().filter(KnownStore::online).toList(), request.renewal(), _ -> {});
         }
     }
 

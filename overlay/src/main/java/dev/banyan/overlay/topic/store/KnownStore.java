@@ -61,7 +61,7 @@ record KnownStore(
         }
         try {
             for (String pattern : patterns) {
-                TopicFilter unused = new TopicFilter(pattern);
+                var _ = new TopicFilter(pattern);
             }
             StreamId.requireValidTopic(address);
             return true;

@@ -74,16 +74,23 @@ record ListedStores(TopicRules rules) {
     }
 
     private static List<StreamKey> streamsOf(StoreMessage request) {
-        if (request instanceof StoreMessage.Read read) {
-            return List.of(read.stream());
-        } else if (request instanceof StoreMessage.Confirm confirm) {
-            return List.of(confirm.stream());
-        } else if (request instanceof StoreMessage.ReadMany many) {
-            return many.reads().stream().map(StoreMessage.Read::stream).toList();
-        } else if (request instanceof StoreMessage.FindStamps find) {
-            return find.reads().stream().map(StoreMessage.Read::stream).toList();
+        switch (request) {
+            case StoreMessage.Read read -> {
+                return List.of(read.stream());
+            }
+            case StoreMessage.Confirm confirm -> {
+                return List.of(confirm.stream());
+            }
+            case StoreMessage.ReadMany many -> {
+                return many.reads().stream().map(StoreMessage.Read::stream).toList();
+            }
+            case StoreMessage.FindStamps find -> {
+                return find.reads().stream().map(StoreMessage.Read::stream).toList();
+            }
+            default -> {
+                return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
+            }
         }
-        return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
     }
 
     /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#isValidResponseTo answer} the request. */
@@ -93,22 +100,33 @@ record ListedStores(TopicRules rules) {
         }
         List<StreamKey> asked = streamsOf(request);
         IntPredicate isPermitted = i -> rules.permits(asked.get(i).topic(), node);
-        if (response instanceof StoreMessage.Page page) {
-            return page.withStreams(page.streams().stream()
-                    .filter(summary -> rules.permits(summary.stream().topic(), node))
-                    .toList());
-        } else if (response instanceof StoreMessage.LogPage page) {
-            return page.filter(summary -> rules.permits(summary.stream().topic(), node));
-        } else if (response instanceof StoreMessage.Contents found) {
-            return new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
-        } else if (response instanceof StoreMessage.Found found) {
-            return new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
-        } else if (response instanceof StoreMessage.Content && !isPermitted.test(0)) {
-            return NOTHING;
-        } else if (response instanceof StoreMessage.Confirmed && !isPermitted.test(0)) {
-            return new StoreMessage.Failed("it is not listed in " + SETTING);
+        switch (response) {
+            case StoreMessage.Page page -> {
+                return page.withStreams(page.streams().stream()
+                        .filter(summary -> rules.permits(summary.stream().topic(), node))
+                        .toList());
+            }
+            case StoreMessage.LogPage page -> {
+                return page.filter(summary -> rules.permits(summary.stream().topic(), node));
+            }
+            case StoreMessage.Contents found -> {
+                return new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
+            }
+            case StoreMessage.Found found -> {
+                return new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
+            }
+            case StoreMessage.Content _
+            when !isPermitted.test(0) -> {
+                return NOTHING;
+            }
+            case StoreMessage.Confirmed _
+            when !isPermitted.test(0) -> {
+                return new StoreMessage.Failed("it is not listed in " + SETTING);
+            }
+            default -> {
+                return response;
+            }
         }
-        return response;
     }
 
     private static <T> List<T> masked(List<T> items, IntPredicate isPermitted, T nothing) {

@@ -55,10 +55,10 @@ final class MeasuredLags {
             String name = remaining.next();
             ReadPosition position = names.positions().get(name);
             if (position != null) {
-                var unused = measureLag
+                var _ = measureLag
                         .apply(name, position)
                         .whenCompleteAsync(
-                                (subscriber, failure) -> {
+                                (subscriber, _) -> {
                                     if (subscriber != null) {
                                         lags.put(name, subscriber.lag());
                                     }

@@ -205,7 +205,7 @@ final class MessageDatabase implements AutoCloseable {
         boolean more = rows.size() == PAGE_MARKS_MAX;
         // Marks of different stores can have the same stamp, and a page must not end between them.
         long upTo = more
-                ? Math.max(rows.get(0).stamp(), rows.get(PAGE_MARKS_MAX - 1).stamp() - 1)
+                ? Math.max(rows.getFirst().stamp(), rows.get(PAGE_MARKS_MAX - 1).stamp() - 1)
                 : clock.next();
         Predicate<StreamSummary> wanted = request.streams().filter();
         List<StreamSummary> streams = new ArrayList<>();
@@ -217,7 +217,7 @@ final class MessageDatabase implements AutoCloseable {
             }
             if (!indexes.containsKey(row.stream())) {
                 StreamRow stream = sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream())
-                        .get(0);
+                        .getFirst();
                 Optional<StreamSummary> summary = Optional.of(stream.summary().withRemoved(removed(stream)))
                         .filter(wanted);
                 indexes.put(row.stream(), summary.isPresent() ? streams.size() : -1);
@@ -317,14 +317,14 @@ final class MessageDatabase implements AutoCloseable {
                     StoredChunk::read,
                     stream.id(),
                     next);
-            if (found.isEmpty() || found.get(0).chunk().first() > (chunks.isEmpty() ? to : next)) {
+            if (found.isEmpty() || found.getFirst().chunk().first() > (chunks.isEmpty() ? to : next)) {
                 break;
             }
-            if (!found.get(0).intact()) {
-                discardCorrupt(stream.summary().stream(), found.get(0));
+            if (!found.getFirst().intact()) {
+                discardCorrupt(stream.summary().stream(), found.getFirst());
                 continue;
             }
-            Chunk chunk = found.get(0).chunk().slice(next, to);
+            Chunk chunk = found.getFirst().chunk().slice(next, to);
             chunks.add(chunk);
             next = chunk.last() + 1;
             bytes += chunk.accountedBytes();

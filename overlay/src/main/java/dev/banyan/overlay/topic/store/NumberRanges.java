@@ -30,7 +30,7 @@ record NumberRanges(List<Range> ranges) {
     }
 
     long highest() {
-        return ranges.isEmpty() ? 0 : ranges.get(ranges.size() - 1).to();
+        return ranges.isEmpty() ? 0 : ranges.getLast().to();
     }
 
     NumberRanges plus(long from, long to) {
@@ -67,7 +67,8 @@ record NumberRanges(List<Range> ranges) {
      */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();
-        long next = ranges.size() == RANGES_MAX ? Math.max(from, ranges.get(0).from()) : from;
+        long next =
+                ranges.size() == RANGES_MAX ? Math.max(from, ranges.getFirst().from()) : from;
         for (Range range : ranges) {
             if (next < range.from() && next <= to) {
                 missing.add(new Range(next, Math.min(to, range.from() - 1)));

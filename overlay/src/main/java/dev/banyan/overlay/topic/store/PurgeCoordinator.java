@@ -148,7 +148,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                         || clockResponses.size() < asked.size())) {
             return;
         }
-        OptionalLong stamp = latestClock(node -> true);
+        OptionalLong stamp = latestClock(_ -> true);
         if (stores.isEmpty()) {
             fail("no node stores it (" + context.settingNamesFor(key) + ")" + context.unlistedStoresHint(key)
                     + "; 'banyan topic list' lists the stored topics");

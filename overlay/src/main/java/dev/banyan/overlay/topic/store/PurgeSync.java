@@ -83,8 +83,8 @@ final class PurgeSync {
                                 store.applyPurges(database, page.purges());
                                 return page;
                             },
-                            applied -> pageApplied(other, peer, page),
-                            cause -> peer.asking = false);
+                            _ -> pageApplied(other, peer, page),
+                            _ -> peer.asking = false);
                 });
     }
 

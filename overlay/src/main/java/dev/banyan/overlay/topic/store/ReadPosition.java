@@ -78,7 +78,7 @@ final class ReadPosition {
     boolean dirty;
 
     /** Tests a topic or pattern with {@link StoreHost#restricts}: whether this node limits who may publish or store it. */
-    Predicate<String> isRestricted = any -> false;
+    Predicate<String> isRestricted = _ -> false;
 
     private final Map<PublisherId, Long> starts;
     private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();

@@ -73,7 +73,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
                     }
                 }
                 found.accept(Optional.of(new ReplayCursor(stamp, digest, StoreMessage.ANY_TIME))
-                        .filter(any -> latest > 0));
+                        .filter(_ -> latest > 0));
             });
         });
     }

@@ -83,7 +83,7 @@ final class SegmentSender {
         }
         Message message = new Message(to, kind, call, bytes, done);
         byCall.put(call, message);
-        ArrayDeque<Message> queue = queues.computeIfAbsent(to, any -> new ArrayDeque<>());
+        ArrayDeque<Message> queue = queues.computeIfAbsent(to, _ -> new ArrayDeque<>());
         queue.add(message);
         if (queue.size() == 1) {
             sendBurst(message);

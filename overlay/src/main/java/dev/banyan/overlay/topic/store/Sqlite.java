@@ -168,7 +168,7 @@ final class Sqlite implements AutoCloseable {
     /** Returns the first value of the result; 0 if there is none. */
     long queryLong(String sql, Object... arguments) throws SQLException {
         List<Long> values = query(sql, row -> row.getLong(1), arguments);
-        return values.isEmpty() ? 0 : values.get(0);
+        return values.isEmpty() ? 0 : values.getFirst();
     }
 
     /** The size that the file has after a checkpoint. */
@@ -198,14 +198,14 @@ final class Sqlite implements AutoCloseable {
 
     /** The number of frames in the write-ahead log, up to the last commit. */
     long committedFrames() throws SQLException {
-        return query("PRAGMA wal_checkpoint(NOOP)", row -> row.getLong(2)).get(0);
+        return query("PRAGMA wal_checkpoint(NOOP)", row -> row.getLong(2)).getFirst();
     }
 
     /** Copies the database into an empty file. Between the steps, the caller may use this connection but not close it; the copy includes its commits. */
     void backup(Path target, BackupStep step) throws SQLException, IOException {
         // An exception must not cross the native code.
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-        DB.ProgressObserver observer = (remaining, total) -> {
+        DB.ProgressObserver observer = (_, _) -> {
             try {
                 step.completed();
             } catch (IOException | RuntimeException e) {
@@ -236,7 +236,7 @@ final class Sqlite implements AutoCloseable {
     RandomAccessFile rawFile() throws SQLException, IOException {
         if (rawFile == null) {
             File path = new File(
-                    query("PRAGMA database_list", row -> row.getString("file")).get(0));
+                    query("PRAGMA database_list", row -> row.getString("file")).getFirst());
             if (!path.isFile()) {
                 throw new FileNotFoundException(path + " has been deleted");
             }

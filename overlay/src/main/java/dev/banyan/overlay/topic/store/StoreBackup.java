@@ -44,7 +44,7 @@ final class StoreBackup {
         }
         return CompletableFuture.supplyAsync(() -> copy(target), disk::executeExclusive)
                 .thenApplyAsync(partial -> verifyAndRename(partial, target), host.threads())
-                .whenComplete((done, failure) -> running.set(false));
+                .whenComplete((_, _) -> running.set(false));
     }
 
     private Path copy(Path target) {
@@ -94,7 +94,7 @@ final class StoreBackup {
             long messages;
             try (Sqlite copy = new Sqlite(partial)) {
                 String verdict = copy.query("PRAGMA quick_check(1)", row -> row.getString(1))
-                        .get(0);
+                        .getFirst();
                 if (!verdict.equals("ok")) {
                     throw new IOException("the copy is damaged (" + verdict.replace('\n', ' ')
                             + "); check this node's disks, and back up another store");

@@ -206,7 +206,7 @@ final class StoreCalls implements StoreClient {
         }
         sender.cancel(call.id);
         if (isRead(call.request)) {
-            readsByStore.computeIfPresent(call.storeAddress(), (to, count) -> count == 1 ? null : count - 1);
+            readsByStore.computeIfPresent(call.storeAddress(), (_, count) -> count == 1 ? null : count - 1);
         }
         return true;
     }

@@ -183,7 +183,7 @@ final class StoreExpiry {
                 row -> Map.entry(row.getLong(1), row.getLong(2)));
         return due.isEmpty()
                 ? 0
-                : deleter.deleteHead(due.get(0).getKey(), due.get(0).getValue());
+                : deleter.deleteHead(due.getFirst().getKey(), due.getFirst().getValue());
     }
 
     /** Deletes a topic's messages beyond {@code max-messages}, up to the size of a transaction. Returns the deleted bytes. */

@@ -287,7 +287,7 @@ sealed interface StoreMessage {
         @Override
         public boolean isValidResponseTo(StoreMessage request) {
             return request instanceof ReadMany many
-                    && allValid(contents, content -> true)
+                    && allValid(contents, _ -> true)
                     && contents.size() <= many.reads().size()
                     && IntStream.range(0, contents.size())
                             .allMatch(i -> contents.get(i)
@@ -318,7 +318,7 @@ sealed interface StoreMessage {
             int asked = request instanceof FindStamps stamps
                     ? stamps.reads().size()
                     : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
-            return allValid(values, value -> true) && values.size() == asked;
+            return allValid(values, _ -> true) && values.size() == asked;
         }
     }
 

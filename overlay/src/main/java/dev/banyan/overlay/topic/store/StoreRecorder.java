@@ -57,7 +57,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     @Override
     public void received(StreamKey stream, Chunk chunk) {
         unsyncedBytes += chunk.bytes().length;
-        write(StoreUpdate.ofChunk(stream, chunk), synced -> {
+        write(StoreUpdate.ofChunk(stream, chunk), _ -> {
             unsyncedBytes -= chunk.bytes().length;
             if (feed != null) {
                 feed.grant();
@@ -77,7 +77,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     private void recordLastNumber(StreamKey stream, long last, boolean closed) {
         if (last > 0) {
-            write(StoreUpdate.ofLastNumber(stream, last, closed), synced -> {});
+            write(StoreUpdate.ofLastNumber(stream, last, closed), _ -> {});
         }
     }
 

@@ -67,7 +67,7 @@ final class StoreRepair {
                     return () -> result.accept(value);
                 },
                 Runnable::run,
-                cause -> continueAfterPause(this::startRound));
+                _ -> continueAfterPause(this::startRound));
     }
 
     private void startRound() {
@@ -159,9 +159,7 @@ final class StoreRepair {
     private void fillHoles(Deque<Hole> holes, long revision) {
         Hole hole = holes.poll();
         if (hole == null) {
-            access(
-                    database -> database.advanceCopiedRevision(progressKey, listedAfter, revision),
-                    copied -> startRound());
+            access(database -> database.advanceCopiedRevision(progressKey, listedAfter, revision), _ -> startRound());
             return;
         }
         client.ask(
@@ -175,7 +173,7 @@ final class StoreRepair {
                     List<Chunk> chunks = content.chunks();
                     long reached = chunks.isEmpty()
                             ? (content.last() >= hole.from() ? content.last() : hole.to())
-                            : chunks.get(chunks.size() - 1).last();
+                            : chunks.getLast().last();
                     if (reached < hole.to()) {
                         holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
                     }

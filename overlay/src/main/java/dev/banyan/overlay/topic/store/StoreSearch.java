@@ -70,7 +70,7 @@ final class StoreSearch {
         if (response instanceof StoreMessage.Content content) {
             long first = content.chunks().isEmpty()
                     ? Long.MAX_VALUE
-                    : content.chunks().get(0).first();
+                    : content.chunks().getFirst().first();
             if (first <= request.from() || content.tooEarly() >= request.from()) {
                 done.accept(new Finding(content.chunks(), content.tooEarly(), 0, Outlook.GONE));
                 return;

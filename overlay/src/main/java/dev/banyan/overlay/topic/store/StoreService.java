@@ -148,7 +148,7 @@ final class StoreService {
     }
 
     void start() {
-        announcements.onChange(change -> host.loop().execute(this::storesChanged));
+        announcements.onChange(_ -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {
             if (store != null && handshake != null) {
                 store.onRecovery(() -> announceId(store.id()));
@@ -271,7 +271,7 @@ final class StoreService {
                 .toList();
         repairs.keySet().retainAll(peers);
         peers.forEach(peer ->
-                repairs.computeIfAbsent(peer, any -> startRepair(own, peer)).tick());
+                repairs.computeIfAbsent(peer, _ -> startRepair(own, peer)).tick());
         own.setPeerProgress(peerProgress());
     }
 

@@ -130,7 +130,7 @@ public final class StoredAcks implements StoreContext.Activity {
     public void storesChanged() {
         List<KnownStore> stores = context.catalog.storesOf(stream.topic());
         replicas.keySet().retainAll(stores);
-        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
+        stores.forEach(store -> replicas.computeIfAbsent(store, _ -> new Replica()));
         fencedStores =
                 context
                         .catalog

@@ -75,7 +75,7 @@ public final class StoredSubscription implements IncomingStreams {
         Optional<ReadPosition> saved;
         Optional<ReplayCursor> cursor;
         try {
-            cursor = request.cursor().filter(any -> name.isEmpty());
+            cursor = request.cursor().filter(_ -> name.isEmpty());
             saved = name.flatMap(claimed -> names.claim(claimed, request.key()));
         } catch (OverlayException e) {
             close(String.valueOf(e.getMessage()), true);
@@ -239,7 +239,7 @@ public final class StoredSubscription implements IncomingStreams {
 
     @Override
     public void cancel() {
-        CompletableFuture<Void> unused = release();
+        var _ = release();
     }
 
     /**
@@ -252,7 +252,7 @@ public final class StoredSubscription implements IncomingStreams {
                 close("it was cancelled", false);
                 request.options()
                         .durableName()
-                        .filter(name -> position != null)
+                        .filter(_ -> position != null)
                         .ifPresentOrElse(name -> names.release(name, released), () -> released.complete(null));
             });
         }
@@ -274,7 +274,7 @@ public final class StoredSubscription implements IncomingStreams {
     /** Records that a delivery, and the earlier ones of its publisher, have been processed. Any thread. */
     public void acknowledge(Delivery<?> delivery) {
         if (delivery.marksInterruption()) {
-            updatePosition(changed -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
+            updatePosition(_ -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
         } else if (delivery instanceof Delivery.Message<?> message) {
             updateBookmark(message.publisher(), bookmark -> bookmark.acknowledge(message.number()));
         } else if (delivery instanceof Delivery.Gap<?> gap) {

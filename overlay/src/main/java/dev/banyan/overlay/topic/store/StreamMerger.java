@@ -105,7 +105,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private MergedStream stream(Bookmark bookmark, boolean isNew) {
         PublisherId publisher = bookmark.stream.publisher();
-        return streams.computeIfAbsent(publisher, any -> {
+        return streams.computeIfAbsent(publisher, _ -> {
             MergedStream stream = new MergedStream(bookmark, output);
             refreshStoreFlags(stream);
             if (isNew && position.skipUpToStamp > 0 && !position.hasStart(publisher)) {
@@ -317,7 +317,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             claimedEnds.merge(
                     key,
                     new ClaimedEnd(last, context.host.nanos()),
-                    (earlier, later) -> new ClaimedEnd(Math.max(earlier.last(), last), earlier.sinceNanos()));
+                    (earlier, _) -> new ClaimedEnd(Math.max(earlier.last(), last), earlier.sinceNanos()));
             checkClaimedEnds();
         } else {
             interrupted();

@@ -395,7 +395,7 @@ final class TopicStore {
                         return more;
                     },
                     this::maintain,
-                    cause -> maintain(false));
+                    _ -> maintain(false));
         }
     }
 

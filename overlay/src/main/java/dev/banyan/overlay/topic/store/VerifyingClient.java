@@ -111,9 +111,8 @@ final class VerifyingClient implements StoreClient {
             this.store = store;
             this.read = read;
             this.reader = verifier.storedReader(read.stream().toStreamId(), this::storedAt, run -> {
-                long next = authentic.isEmpty()
-                        ? read.from()
-                        : authentic.get(authentic.size() - 1).last() + 1;
+                long next =
+                        authentic.isEmpty() ? read.from() : authentic.getLast().last() + 1;
                 if (next <= read.to() && run.last() >= next && run.first() <= read.to()) {
                     authentic.add(new Chunk(
                                     run.first(),

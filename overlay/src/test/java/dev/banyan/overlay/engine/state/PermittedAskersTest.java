@@ -99,7 +99,7 @@ class PermittedAskersTest {
         start(StolenNode.Place.ROOT);
         thief.responses(TOPIC, "c", (query, real) -> List.of());
 
-        var unused = questions(OPS, TOPIC).query("app", Duration.ofHours(1), List.of());
+        var _ = questions(OPS, TOPIC).query("app", Duration.ofHours(1), List.of());
 
         await().until(() -> runs.equals(List.of("b restart app")));
     }

@@ -201,7 +201,7 @@ class HooksTest {
     void whatHadNotEndedWhenTheNodeDiedRunsAgainAndNoSecondOneBesideIt() throws Exception {
         String script = "echo $$ >> " + target("pids") + "; [ -e " + target("go") + " ] || sleep 600";
         begin(SOON, script);
-        var unused = running(arrives("file", "x"));
+        var _ = running(arrives("file", "x"));
         await("it runs").until(() -> read("pids").lines().count() == 1);
         hooks.abandon();
         assertThat(isAlive("pids")).isTrue();

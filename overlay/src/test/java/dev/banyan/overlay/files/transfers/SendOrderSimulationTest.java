@@ -272,7 +272,7 @@ class SendOrderSimulationTest {
         }
 
         void run(int steps) {
-            IntStream.range(0, steps).forEach(unused -> step());
+            IntStream.range(0, steps).forEach(_ -> step());
         }
 
         void runUntilHeard(int index, TransferHeader header) {

@@ -69,7 +69,7 @@ class BulkEncryptionTest {
     @Test
     void aWriteThatTheTakeoverTriggersIsNotOvertaken() {
         sender.write(text("first ")).addListener(written -> {
-            var unused = sender.write(text("second "));
+            var _ = sender.write(text("second "));
         });
 
         BulkEncryption.install(sender.pipeline(), tls);

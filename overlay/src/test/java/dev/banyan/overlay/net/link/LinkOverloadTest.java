@@ -56,7 +56,7 @@ class LinkOverloadTest {
                 }
                 try {
                     peer.send(Arrays.copyOfRange(hello, 1, hello.length));
-                    var unused = peer.socket().getInputStream().read();
+                    var _ = peer.socket().getInputStream().read();
                 } catch (SocketException evicted) {
                     assertThat(node.offers).isEmpty();
                 }
@@ -126,7 +126,7 @@ class LinkOverloadTest {
                 InetSocketAddress address = (InetSocketAddress) notListening.getLocalSocketAddress();
                 // Loads the classes, which needs descriptors too.
                 System.out.println(dial(node, address));
-                var unused = System.in.read();
+                var _ = System.in.read();
                 System.out.println(dial(node, address));
             }
         }

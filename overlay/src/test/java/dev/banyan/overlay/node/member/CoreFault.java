@@ -12,7 +12,7 @@ public final class CoreFault {
 
     /** The core of that group throws at this node, as soon as its event loop comes to it. */
     public static void in(Group group, String message) {
-        var unused = handled(group, message);
+        var _ = handled(group, message);
     }
 
     /** As {@link #in}; the result completes when the group has handled the exception. */

@@ -115,7 +115,7 @@ class KeyClaimsTest {
 
     @Test
     void aLapsedClaimIsNotTakenOverWhileAStoreThatMayHaveItsMessageIsOffline() {
-        var unused = claim("first", 1);
+        var _ = claim("first", 1);
         rig.run();
         rig.store("a", 1, message(1, headers("key.0")));
         firstEnded.complete(true);

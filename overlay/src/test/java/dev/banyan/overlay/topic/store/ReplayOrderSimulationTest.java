@@ -140,7 +140,7 @@ class ReplayOrderSimulationTest {
         CompletableFuture<Integer> copies = new CompletableFuture<>();
         acks.computeIfAbsent(stream, any -> new StoredAcks(node, stream, 1, Duration.ofMinutes(1), Runnable::run))
                 .await(message.number(), message.number(), copies);
-        var unused = copies.thenRun(() -> {
+        var _ = copies.thenRun(() -> {
             acknowledgedNanos.put(message, world.nanos);
             world.after(1, () -> {
                 if (publishing) {

@@ -100,7 +100,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         for (ListedImage image : images) {
             for (String name : tags.isEmpty() ? image.names() : tags) {
                 if (!imagesByTag
-                        .computeIfAbsent(parseImageTag(name).withoutRemoteAddress(addresses), absent -> image)
+                        .computeIfAbsent(parseImageTag(name).withoutRemoteAddress(addresses), _ -> image)
                         .id()
                         .equals(image.id())) {
                     throw new IOException(

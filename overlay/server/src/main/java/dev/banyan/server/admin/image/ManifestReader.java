@@ -37,7 +37,7 @@ final class ManifestReader {
     }
 
     static ManifestReader ofArchive(ArchiveFiles files) {
-        return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true, bytes -> {});
+        return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true, _ -> {});
     }
 
     /** Creates a reader for {@link UploadedImage#verify}. Unlike {@link #ofArchive}, it requires all entries of an index to exist. */
@@ -113,7 +113,7 @@ final class ManifestReader {
                 .map(field -> fields.path(field).asText())
                 .filter(part -> part.matches("[\\w.-]{1,32}"))
                 .collect(Collectors.joining("/"));
-        return Optional.of(name).filter(any -> !name.isEmpty());
+        return Optional.of(name).filter(_ -> !name.isEmpty());
     }
 
     private void addBlob(JsonNode descriptor, VerifiedImage image) throws IOException {

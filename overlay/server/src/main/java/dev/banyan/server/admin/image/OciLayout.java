@@ -43,7 +43,7 @@ final class OciLayout {
             }
             // Some tools list the platforms of one image directly in index.json, all with the same name or with none.
             List<JsonNode> group = entry.has("platform")
-                    ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), key -> new ArrayList<>())
+                    ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), _ -> new ArrayList<>())
                     : new ArrayList<>();
             if (group.isEmpty()) {
                 groups.add(group);
@@ -53,12 +53,12 @@ final class OciLayout {
         List<ListedImage> images = new ArrayList<>();
         for (List<JsonNode> group : groups) {
             boolean isUnnamed =
-                    name(group.get(0)).isEmpty() && label(group.get(0)).isEmpty();
+                    name(group.getFirst()).isEmpty() && label(group.getFirst()).isEmpty();
             if (group.size() > 1 && isUnnamed && groups.size() == 1) {
                 images.add(new ListedImage(index.digest(), List.of(), "", () -> manifests.read(index)));
             } else if (group.size() > 1 && !isUnnamed && haveDistinctPlatforms(group)) {
                 ArchiveFiles.Stored generatedIndex = files.store(new ByteArrayInputStream(indexOf(group)));
-                images.add(listed(generatedIndex.digest(), group.get(0), () -> manifests.read(generatedIndex)));
+                images.add(listed(generatedIndex.digest(), group.getFirst(), () -> manifests.read(generatedIndex)));
             } else {
                 group.forEach(entry -> images.add(listed(
                         entry.path("digest").asText(), entry, () -> manifests.read(manifests.verifiedBlob(entry)))));

@@ -42,7 +42,7 @@ public final class PushProgress {
             stalledSinceNanos.remove(name);
             return member;
         }
-        if (nowNanos - stalledSinceNanos.computeIfAbsent(name, key -> nowNanos) < STALL_TIMEOUT.toNanos()) {
+        if (nowNanos - stalledSinceNanos.computeIfAbsent(name, _ -> nowNanos) < STALL_TIMEOUT.toNanos()) {
             return isAbsent ? new PushReport.Member(name, "SILENT", "") : member;
         }
         return responded.contains(name)

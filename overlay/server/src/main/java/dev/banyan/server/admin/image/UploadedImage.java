@@ -45,7 +45,7 @@ public final class UploadedImage {
         ManifestReader reader = ManifestReader.ofRegistry(
                 digest -> found.computeIfAbsent(
                         digest,
-                        absent -> blobs.apply(digest)
+                        _ -> blobs.apply(digest)
                                 .map(file -> new ArchiveFiles.Stored(
                                         digest, file.toFile().length(), file))),
                 reserveHeap);

@@ -32,12 +32,12 @@ public record PostReceipt(
         List<PublishReport.OfMessage> each = receipts.stream()
                 .map(receipt -> PublishReport.OfMessage.of(receipt, copies))
                 .toList();
-        PublishReport.OfMessage last = each.get(each.size() - 1);
+        PublishReport.OfMessage last = each.getLast();
         int members = receipts.stream().mapToInt(Receipt::members).min().orElseThrow();
         List<PublishReport.Departed> departed =
                 each.stream().flatMap(one -> one.departed().stream()).distinct().toList();
         return new PostReceipt(
-                receipts.get(0).publisher().toString(),
+                receipts.getFirst().publisher().toString(),
                 each.size(),
                 last.number(),
                 last.ack(),

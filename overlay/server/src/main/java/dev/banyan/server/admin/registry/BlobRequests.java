@@ -28,9 +28,7 @@ record BlobRequests(StagingArea staging) {
             throw call.deleteNotAllowed(
                     "GET, HEAD", "the blob is part of an image, and is deleted with it; delete the manifest instead");
         }
-        call.content()
-                .blob(call.reference())
-                .ifPresent(any -> call.requirePreconditions(Optional.of(call.reference())));
+        call.content().blob(call.reference()).ifPresent(_ -> call.requirePreconditions(Optional.of(call.reference())));
         if (!staging.remove(call.content().owner(), call.reference())) {
             throw unknownBlob(call);
         }

@@ -63,7 +63,7 @@ record DeliveryWaiter(ImageCommands commands) {
 
     /** Looks the pushed images up in the catalog again, because a concurrent push of the same image replaces their records. */
     private List<PushedImage> currentRecords(List<PushedImage> added) {
-        PushedImage own = added.get(0);
+        PushedImage own = added.getFirst();
         return commands.catalog().of(own.repository()).stream()
                 .filter(image -> image.equals(own) || image.repeats(own))
                 .findFirst()

@@ -26,7 +26,7 @@ record ImageRequests(ImageCommands commands) {
                 .toList();
         if (held.isEmpty() && !named.isEmpty()) {
             throw Code.MANIFEST_UNKNOWN.because("this node has no copy of the image; pull it from a member, or from "
-                    + named.get(0).push().author() + ", which has pushed it");
+                    + named.getFirst().push().author() + ", which has pushed it");
         }
         if (!serve(call, RegistryPath.MANIFESTS, held)) {
             throw unknownManifest(call);

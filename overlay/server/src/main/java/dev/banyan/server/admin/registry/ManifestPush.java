@@ -71,7 +71,7 @@ record ManifestPush(
                     .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
         }
         delivery.awaitPullable(result.added());
-        call.respondCreated(RegistryPath.MANIFESTS, result.added().get(0).digest());
+        call.respondCreated(RegistryPath.MANIFESTS, result.added().getFirst().digest());
     }
 
     /** Raises the share of {@link #memory} that a request has reserved to at least {@code bytes}. */

@@ -38,8 +38,7 @@ final class RequestThreads implements AutoCloseable {
 
     /** Runs a task, which must not fail, at an interval until {@link #close}. */
     void repeat(Duration interval, Runnable task) {
-        var unused =
-                timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Interrupts the requests in progress. */

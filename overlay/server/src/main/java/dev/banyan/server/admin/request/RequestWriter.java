@@ -48,22 +48,25 @@ public final class RequestWriter {
     }
 
     private static void writeValue(JsonGenerator out, Object value) throws IOException, ReflectiveOperationException {
-        if (value instanceof Record fields) {
-            out.writeStartObject();
-            writeFields(out, fields);
-            out.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            out.writeStartArray();
-            for (Object element : list) {
-                writeValue(out, element);
+        switch (value) {
+            case Record fields -> {
+                out.writeStartObject();
+                writeFields(out, fields);
+                out.writeEndObject();
             }
-            out.writeEndArray();
-        } else if (value instanceof Map<?, ?> map) {
-            out.writeStartObject();
-            writeEntries(out, map);
-            out.writeEndObject();
-        } else {
-            out.writeObject(value);
+            case List<?> list -> {
+                out.writeStartArray();
+                for (Object element : list) {
+                    writeValue(out, element);
+                }
+                out.writeEndArray();
+            }
+            case Map<?, ?> map -> {
+                out.writeStartObject();
+                writeEntries(out, map);
+                out.writeEndObject();
+            }
+            case null, default -> out.writeObject(value);
         }
     }
 }

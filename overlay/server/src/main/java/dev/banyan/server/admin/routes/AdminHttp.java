@@ -101,7 +101,7 @@ final class AdminHttp {
                     gate.allowIdleUntil(peer, response);
                     return response;
                 })
-                .watchTermination((requests, responses) -> requests.thenCompose(done -> responses))
+                .watchTermination((requests, responses) -> requests.thenCompose(_ -> responses))
                 .joinMat(
                         GracefulTerminatorStage.apply(system.classicSystem(), settings)
                                 .asJava(),
@@ -139,15 +139,15 @@ final class AdminHttp {
                 .join(exchanges.atop(protocol).atop(pings).atop(transport).atop(probe.observer()))
                 .watchTermination((running, closed) -> {
                     // A WebSocket may be silent for hours, for example while its client reads a pipe.
-                    var unused = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), closed));
+                    var _ = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
-                    closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));
+                    closed.whenComplete((_, _) -> terminators.removeConnection(running.second()));
                     return running.first();
                 })
                 .join(routes.connectionFlow(connection))
                 .addAttributes(delayedCancellation)
                 .run(system)
-                .exceptionally(failure -> Done.getInstance());
+                .exceptionally(_ -> Done.getInstance());
     }
 
     CompletionStage<Done> streamsDrained(Duration timeout) {
@@ -161,6 +161,6 @@ final class AdminHttp {
                 routes.streams.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
         return FutureConverters.asJava(
                         terminators.terminate(DurationConverters.toScala(timeout), system.executionContext()))
-                .thenCombine(webSocketsClosed, (terminated, gone) -> Done.getInstance());
+                .thenCombine(webSocketsClosed, (_, _) -> Done.getInstance());
     }
 }

@@ -77,7 +77,7 @@ final class AdminRoutes extends PortRoutes {
             });
             HttpRequest cleaned = BrowserAccess.withoutUrlToken(http);
             return mapRequest(
-                    original -> cleaned,
+                    _ -> cleaned,
                     () -> routes(cleaned, topicAccess, TOPIC_TOKEN, PROBE)
                             .orElse(complete(ErrorResponses.topicsOnly())));
         }
@@ -98,7 +98,7 @@ final class AdminRoutes extends PortRoutes {
 
     private Route routesForCredentials(HttpRequest http) {
         if (http.getHeader(Authorization.class).isEmpty()) {
-            return ConsoleRoutes.withSession(sessions, (scope, proof) -> routesForScope(scope, http));
+            return ConsoleRoutes.withSession(sessions, (scope, _) -> routesForScope(scope, http));
         }
         return bearerScope(http)
                 .map(scope -> routes(http, Optional.empty(), BEARER_TOKEN).orElse(routesForScope(scope, http)))
@@ -136,7 +136,7 @@ final class AdminRoutes extends PortRoutes {
                         ? Optional.of(Scope.ALL)
                         : settings.readToken()
                                 .filter(read -> read.matches(presented))
-                                .map(read -> Scope.READING));
+                                .map(_ -> Scope.READING));
     }
 
     static Optional<String> bearerToken(HttpRequest request) {
@@ -158,6 +158,6 @@ final class AdminRoutes extends PortRoutes {
 
     @Override
     CompletableFuture<Done> streamsDrained(Duration timeout) {
-        return streams.drained(timeout).thenCombine(subscribing.drained(timeout), (first, second) -> first);
+        return streams.drained(timeout).thenCombine(subscribing.drained(timeout), (first, _) -> first);
     }
 }

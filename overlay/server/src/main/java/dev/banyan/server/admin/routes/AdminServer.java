@@ -118,7 +118,7 @@ public final class AdminServer {
     private synchronized CompletionStage<Done> drainAndStop() {
         return http == null
                 ? stop(SHUTDOWN_GRACE)
-                : http.streamsDrained(SHUTDOWN_GRACE).thenCompose(drained -> stop(SHUTDOWN_GRACE));
+                : http.streamsDrained(SHUTDOWN_GRACE).thenCompose(_ -> stop(SHUTDOWN_GRACE));
     }
 
     /**
@@ -166,7 +166,7 @@ public final class AdminServer {
                 system,
                 remotePort(remote.settings()),
                 admin,
-                (address, gate) -> new AdminHttp(
+                (_, gate) -> new AdminHttp(
                         system,
                         admin,
                         new RemoteRoutes(system, admin, remote, backend, gate),
@@ -265,7 +265,7 @@ public final class AdminServer {
             AdminHttp started = http;
             stopped = binding.join()
                     .unbind()
-                    .thenCompose(unbound -> started == null
+                    .thenCompose(_ -> started == null
                             ? CompletableFuture.completedStage(Done.getInstance())
                             : started.terminate(timeout));
         }

@@ -96,7 +96,7 @@ final class BrowserAccess {
                                 origin(request).filter(access::allowsOrigin).isPresent())
                         .orElseGet(() -> response.status().equals(StatusCodes.UNAUTHORIZED)))
                 .orElse(true);
-        return allowed.filter(origin -> isReadable)
+        return allowed.filter(_ -> isReadable)
                 .map(origin -> response.addHeaders(List.of(
                         RawHeader.create("Access-Control-Allow-Origin", origin),
                         RawHeader.create("Access-Control-Expose-Headers", "Idempotent-Replayed"),

@@ -77,12 +77,12 @@ final class ConsoleRoutes {
 
     /** Reports whether the session is valid, and whether it is read-only. */
     static Route sessionStatus(LocalRequest request) {
-        return withSession(request.port().sessions, (scope, proof) -> ok(Map.of("readOnly", scope == Scope.READING)));
+        return withSession(request.port().sessions, (scope, _) -> ok(Map.of("readOnly", scope == Scope.READING)));
     }
 
     static Route logOut(LocalRequest request) {
         request.requireEmptyBody();
-        return withSession(request.port().sessions, (scope, proof) -> {
+        return withSession(request.port().sessions, (_, proof) -> {
             request.port().sessions.end(proof);
             return ok(Map.of());
         });

@@ -56,12 +56,12 @@ final class DisconnectProbe {
         }
         Source<ByteString, NotUsed> probes = inputEnded
                 .whenRaised()
-                .mapConcat(ended -> DELAYS)
+                .mapConcat(_ -> DELAYS)
                 .flatMapConcat(delay -> Source.single(keepAlive).initialDelay(delay))
                 .concat(Source.never());
         Source<ByteString, ?> body = entity.getDataBytes()
                 .merge(probes, true)
-                .merge(outputEnded.whenRaised().mapConcat(ended -> List.<ByteString>of()), true)
+                .merge(outputEnded.whenRaised().mapConcat(_ -> List.<ByteString>of()), true)
                 .addAttributes(CANCEL_AT_ONCE);
         return response.withEntity(HttpEntities.create(entity.getContentType(), body));
     }
@@ -73,7 +73,7 @@ final class DisconnectProbe {
 
         Flow<ByteString, ByteString, NotUsed> raiseOnTermination() {
             return Flow.<ByteString>create().watchTermination((notUsed, end) -> {
-                var unused = end.whenComplete((done, failure) -> raise());
+                var _ = end.whenComplete((_, _) -> raise());
                 return notUsed;
             });
         }

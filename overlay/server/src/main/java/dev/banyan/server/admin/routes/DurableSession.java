@@ -34,7 +34,7 @@ final class DurableSession {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
     private final String topic;
-    private Consumer<Delivery<?>> markProcessed = delivery -> {};
+    private Consumer<Delivery<?>> markProcessed = _ -> {};
     private Runnable cancelSubscription = () -> {};
     private CompletableFuture<Done> windowOpen = CompletableFuture.completedFuture(Done.getInstance());
     private CompletionStage<Done> outcome = ended;
@@ -58,7 +58,7 @@ final class DurableSession {
         markProcessed = subscription::acknowledge;
         cancelSubscription = subscription::cancel;
         outcome = subscription.ended();
-        outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
+        outcome.whenComplete((_, _) -> ended.complete(Done.getInstance()));
         return subscription;
     }
 
@@ -75,7 +75,7 @@ final class DurableSession {
         if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
             windowOpen = new CompletableFuture<>();
         }
-        return windowOpen.thenApply(done -> numbered);
+        return windowOpen.thenApply(_ -> numbered);
     }
 
     boolean hasIssued(String ack) {
@@ -119,7 +119,7 @@ final class DurableSession {
         cancelSubscription.run();
         killSwitch.shutdown();
         CompletionStage<Done> result = outcome;
-        return ended.thenCompose(free -> result);
+        return ended.thenCompose(_ -> result);
     }
 
     /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */

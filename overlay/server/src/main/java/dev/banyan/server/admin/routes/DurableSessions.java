@@ -52,7 +52,7 @@ final class DurableSessions {
         ended.add(new Ended(name, session));
         List<Ended> same = endedOf(name).toList();
         if (same.size() > ENDED_PER_NAME_MAX) {
-            ended.remove(same.get(0));
+            ended.remove(same.getFirst());
         } else if (ended.size() > ENDED_MAX) {
             ended.remove();
         }

@@ -183,10 +183,10 @@ final class ErrorResponses {
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
                 .match(OverlayException.class, e -> complete(ofRefusal(e)))
-                .match(EntityStreamSizeException.class, e -> complete(tooLong(settings)))
+                .match(EntityStreamSizeException.class, _ -> complete(tooLong(settings)))
                 .match(
                         TimeoutException.class,
-                        e -> complete(Responses.error(
+                        _ -> complete(Responses.error(
                                 StatusCodes.REQUEST_TIMEOUT,
                                 "the body did not arrive within " + Durations.format(settings.requestTimeout())
                                         + " (banyan.admin.request-timeout)")))

@@ -47,7 +47,7 @@ final class EventStream {
         Instant now = Instant.now();
         boolean durable = requested.durableName().isPresent();
         Optional<ResumePoint> last = Reconnection.lastEventId(request, now)
-                .filter(id -> !durable)
+                .filter(_ -> !durable)
                 .map(id -> ResumePoint.parse(id)
                         .orElseThrow(() ->
                                 new BadRequestException("the header Last-Event-ID must be the ID of an event, was "

@@ -116,7 +116,7 @@ final class FetchRoutes {
         origin.retryAfter()
                 .ifPresent(wait -> headers.add(RawHeader.create("Retry-After", Long.toString(wait.toSeconds()))));
         origin.redirectTarget()
-                .filter(target -> origin.status() == StatusCodes.UNAUTHORIZED.intValue())
+                .filter(_ -> origin.status() == StatusCodes.UNAUTHORIZED.intValue())
                 .ifPresent(target -> headers.add(RawHeader.create(
                         FetchHeaders.LOGIN_HOST, HttpUrl.of(target).bareHost())));
         return (origin.isOutage()

@@ -59,8 +59,8 @@ final class IdempotencyKeys<R> {
             UnaryOperator<R> markRepeated) {
         String key = qualified(sender, sendersKey);
         CompletableFuture<Done> start = new CompletableFuture<>();
-        CompletableFuture<R> result = start.thenCompose(started -> request.get())
-                .whenComplete((value, failure) -> onFinished(sender, key, failure == null));
+        CompletableFuture<R> result = start.thenCompose(_ -> request.get())
+                .whenComplete((_, failure) -> onFinished(sender, key, failure == null));
         Execution<R> first = putIfAbsent(sender, key, new Execution<>(fingerprint, result));
         if (first == null) {
             start.complete(Done.getInstance());

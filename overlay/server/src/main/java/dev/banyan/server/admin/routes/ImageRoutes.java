@@ -61,9 +61,7 @@ final class ImageRoutes {
         ImageRequest options = options(request.query());
         return pushFlow(
                 request,
-                archive -> request.backend()
-                        .images()
-                        .push(archive, Long.MAX_VALUE, List.of(), options, "", repository -> {}));
+                archive -> request.backend().images().push(archive, Long.MAX_VALUE, List.of(), options, "", _ -> {}));
     }
 
     static Route pushOverSocket(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {

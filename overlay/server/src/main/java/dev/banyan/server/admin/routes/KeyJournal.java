@@ -98,7 +98,7 @@ final class KeyJournal {
                     Optional<Entry> entry =
                             Optional.ofNullable(restored().get(key)).filter(this::isRestorable);
                     // Restart the window, so that a client that retries while a store is offline does not lose its key.
-                    entry.ifPresent(wanted -> restoredSinceNanos = nanoClock.getAsLong());
+                    entry.ifPresent(_ -> restoredSinceNanos = nanoClock.getAsLong());
                     return entry;
                 },
                 disk);

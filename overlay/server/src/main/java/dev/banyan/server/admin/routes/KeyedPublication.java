@@ -121,7 +121,7 @@ final class KeyedPublication {
                 .thenCompose(found -> found.size() < request.messages().size()
                         ? CompletableFuture.completedStage(first.response())
                         : awaitStoredCopies(found).thenCompose(all -> replayed(response(all))))
-                .exceptionally(unconfirmed -> first.response());
+                .exceptionally(_ -> first.response());
     }
 
     private CompletionStage<HttpResponse> publishFirst() {
@@ -140,7 +140,7 @@ final class KeyedPublication {
                         backend.claimKey(
                                 target.topic(), storedKey, request.messages().size(), timeout(), ended),
                         this::publishJournalled)
-                .whenComplete((response, failure) -> ended.complete(true));
+                .whenComplete((_, _) -> ended.complete(true));
     }
 
     private CompletionStage<HttpResponse> replayOrElse(
@@ -166,7 +166,7 @@ final class KeyedPublication {
         KeyJournal keyJournal = journal.get();
         return keyJournal
                 .begin(hash, request.fingerprint())
-                .thenComposeAsync(synced -> publish.apply(tagged), system.executionContext())
+                .thenComposeAsync(_ -> publish.apply(tagged), system.executionContext())
                 .whenComplete((response, failure) -> keyJournal.end(
                         hash,
                         failure == null ? KeyJournal.State.ENDED : KeyJournal.State.ABANDONED,
@@ -226,13 +226,12 @@ final class KeyedPublication {
     private CompletionStage<List<Receipt>> awaitStoredCopies(List<Receipt> found) {
         return target.durableCopies() == 0
                 ? CompletableFuture.completedStage(found)
-                : backend.awaitStored(
-                                found.get(0), found.get(found.size() - 1).number(), target.durableCopies(), timeout())
-                        .thenApply(copies -> found);
+                : backend.awaitStored(found.getFirst(), found.getLast().number(), target.durableCopies(), timeout())
+                        .thenApply(_ -> found);
     }
 
     private HttpResponse response(List<Receipt> found) {
-        Receipt first = found.get(0);
+        Receipt first = found.getFirst();
         String published = "the first request with this key published " + found.size() + " of "
                 + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher();
         if (target.awaitsMembers()) {

@@ -69,7 +69,7 @@ final class NodeRoutes {
         AdminBackend backend = request.backend();
         // A node that has left the group cannot measure, but can still list the members.
         CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
-                backend.roundTrips().exceptionally(failure -> new TreeMap<>());
+                backend.roundTrips().exceptionally(_ -> new TreeMap<>());
         return onSuccess(roundTrips, found -> {
             Instant now = Instant.now();
             Set<String> labelled = backend.membersWithKnownLabels();

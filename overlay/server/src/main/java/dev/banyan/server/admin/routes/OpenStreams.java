@@ -95,7 +95,7 @@ final class OpenStreams extends AllDirectives {
     /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         openCount.incrementAndGet();
-        end.whenComplete((done, failure) -> {
+        end.whenComplete((_, _) -> {
             lastChangeNanos = System.nanoTime();
             openCount.decrementAndGet();
         });
@@ -116,7 +116,7 @@ final class OpenStreams extends AllDirectives {
         return ifBelowLimit(() ->
                 withoutRequestTimeout(() -> extractRequestEntity(entity -> completeWithFuture(entity.withoutSizeLimit()
                         .getDataBytes()
-                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
+                        .mapError(Throwable.class, _ -> new OverlayException("the upload has broken off"))
                         .via(upload.<Object>map(result -> result))
                         .watchTermination(this::counted)
                         .runWith(Sink.head(), materializer)
@@ -168,7 +168,7 @@ final class OpenStreams extends AllDirectives {
         CompletableFuture<Done> closed = end.toCompletableFuture();
         Object key = new Object();
         openWebSockets.put(key, closed);
-        end.whenComplete((done, failure) -> openWebSockets.remove(key));
+        end.whenComplete((_, _) -> openWebSockets.remove(key));
         return materialized;
     }
 
@@ -180,13 +180,13 @@ final class OpenStreams extends AllDirectives {
         }
         return new CompletableFuture<Done>()
                 .completeOnTimeout(Done.getInstance(), LINGER.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(waited -> drained(timeout.minus(LINGER)));
+                .thenCompose(_ -> drained(timeout.minus(LINGER)));
     }
 
     /** Completes when the clients of all currently open WebSockets have closed them. */
     CompletableFuture<Void> webSocketsClosed() {
         return CompletableFuture.allOf(openWebSockets.values().toArray(CompletableFuture[]::new))
-                .exceptionally(aborted -> null);
+                .exceptionally(_ -> null);
     }
 
     /**

@@ -87,8 +87,7 @@ final class PublishQueue {
             if (batch.receipts.size() == batch.messages.size() || receipt.isCompletedExceptionally()) {
                 finish(waiting.remove(), Optional.empty());
             }
-            var unused =
-                    receipt.whenCompleteAsync((acknowledged, failure) -> onReceiptOrFailure(bytes, failure), callbacks);
+            var _ = receipt.whenCompleteAsync((_, failure) -> onReceiptOrFailure(bytes, failure), callbacks);
         }
     }
 
@@ -110,9 +109,9 @@ final class PublishQueue {
     }
 
     private void finish(Batch batch, Optional<Throwable> aborted) {
-        var unused = CompletableFuture.allOf(batch.receipts.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(batch.receipts.toArray(CompletableFuture<?>[]::new))
                 .whenCompleteAsync(
-                        (done, failure) -> batch.outcome.complete(new Outcome(
+                        (_, failure) -> batch.outcome.complete(new Outcome(
                                 batch.receipts.stream()
                                         .takeWhile(receipt -> !receipt.isCompletedExceptionally())
                                         .map(CompletableFuture::join)

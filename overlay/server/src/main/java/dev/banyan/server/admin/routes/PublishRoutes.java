@@ -91,7 +91,7 @@ final class PublishRoutes extends AllDirectives {
                     .thenComposeAsync(
                             body -> publishOnce(request, access, target, batch, body.getData()),
                             system.executionContext())
-                    .whenComplete((done, failure) -> release(access, bytes));
+                    .whenComplete((_, _) -> release(access, bytes));
             return onSuccess(response, this::complete);
         });
     }
@@ -205,7 +205,7 @@ final class PublishRoutes extends AllDirectives {
                 .via(
                         target.wantsConfirmation()
                                 ? reports(target.copies())
-                                : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
+                                : Flow.<Receipt>create().mapConcat(_ -> List.of()))
                 .concatLazy(Source.lazySingle(() -> PublishReport.published(published.get())))
                 .recover(OpenStreams.failureAsLastElement(PublishReport::error))
                 .<Message>map(

@@ -11,7 +11,7 @@ import java.util.function.Function;
 /** The query parameters of a request. An invalid value causes a {@link BadRequestException}. */
 record QueryParameters(Map<String, List<String>> values) {
     Optional<String> text(String name) {
-        return Optional.ofNullable(values.get(name)).map(given -> given.get(0));
+        return Optional.ofNullable(values.get(name)).map(given -> given.getFirst());
     }
 
     void requireKnown(List<String> known) {

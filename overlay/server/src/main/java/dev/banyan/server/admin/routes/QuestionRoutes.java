@@ -95,7 +95,7 @@ final class QuestionRoutes extends AllDirectives {
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
-            running.first().second().whenComplete((done, failure) -> stopResponder(answering, responderQueries));
+            running.first().second().whenComplete((_, _) -> stopResponder(answering, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     running.second().via(left.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
@@ -117,7 +117,7 @@ final class QuestionRoutes extends AllDirectives {
         }
         responderQueries.put(id, new Pending(answer, nowNanos));
         pendingById.put(id, answer);
-        answer.whenComplete((value, failure) -> {
+        answer.whenComplete((_, _) -> {
             responderQueries.remove(id);
             pendingById.remove(id);
         });

@@ -36,7 +36,7 @@ final class RemoteConnections {
         Connection connection = new Connection();
         open.put(incoming.remoteAddress(), connection);
         return incoming.flow().via(connection.abort.flow()).watchTermination((value, ended) -> {
-            ended.whenComplete((done, failure) -> {
+            ended.whenComplete((_, _) -> {
                 open.remove(incoming.remoteAddress(), connection);
                 connection.onClosed();
             });

@@ -46,7 +46,7 @@ final class RemoteConsoles {
                 .collect(Collectors.groupingBy(
                         caller -> caller.grant().name(), LinkedHashMap::new, Collectors.toList()));
         byCaller.remove(Collections.max(byGrant.values(), Comparator.comparingInt(List::size))
-                .get(0));
+                .getFirst());
     }
 
     /** Exchanges a login code for a session; returns empty if the code is unknown, used or too old. */

@@ -64,7 +64,7 @@ final class RemoteDeployments {
         String name = request.name();
         List<DeploymentGeneration> history = view.history(name);
         if (view.isDeployed(name) && !history.isEmpty()) {
-            request.caller().requireCovered(name, history.get(0).selector());
+            request.caller().requireCovered(name, history.getFirst().selector());
         }
         return history.stream()
                 .filter(generation -> request.caller().coversSelector(generation.selector()))
@@ -93,7 +93,7 @@ final class RemoteDeployments {
         }
         List<String> own = grantedEnvironments(request);
         if (own.size() == 1) {
-            return request.backend().deployments().environment(own.get(0));
+            return request.backend().deployments().environment(own.getFirst());
         }
         if (own.isEmpty() || (isRead && own.contains(Permissions.DEFAULT_ENVIRONMENT))) {
             request.caller().requireEnvironment("");
@@ -140,7 +140,7 @@ final class RemoteDeployments {
             return;
         }
         List<DeploymentGeneration> history = source.history(name);
-        boolean isCovered = request.caller().coversSelector(history.get(0).selector())
+        boolean isCovered = request.caller().coversSelector(history.getFirst().selector())
                 && promotion.version().stream()
                         .map(digits -> digits.strip().toLowerCase(Locale.ROOT))
                         .allMatch(digits -> history.stream()

@@ -96,7 +96,7 @@ final class RemoteRoutes extends PortRoutes {
                 .build();
         return mapResponse(
                 response -> withoutDiskUsage(http, request.auditResponse(response)),
-                () -> handleExceptions(refusals, () -> extractRequest(same -> admit(request)))
+                () -> handleExceptions(refusals, () -> extractRequest(_ -> admit(request)))
                         .seal(rejections, exceptions));
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
     /** Needs no credentials. Only for logins and static files. */
     static RemoteRule open() {
-        return new RemoteRule(true, request -> {});
+        return new RemoteRule(true, _ -> {});
     }
 
     /** Needs a grant with any of the verbs. No resource name is checked, so the handler must confine its response to the grant. */

@@ -129,7 +129,7 @@ final class RemoteTransfers {
         }
         CompletionStage<SendReport> begun = requireVersionInGrant(
                         request, name, rollback.version().get())
-                .thenCompose(held -> request.backend().transfers().rollback(name, rollback.version(), options))
+                .thenCompose(_ -> request.backend().transfers().rollback(name, rollback.version(), options))
                 .thenApply(request::registerOwner);
         request.auditResultOf(begun);
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));

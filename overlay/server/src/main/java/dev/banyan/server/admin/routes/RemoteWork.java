@@ -54,7 +54,7 @@ final class RemoteWork {
                 .limitWeighted(bytesMax, part -> (long) part.size())
                 .mapError(
                         StreamLimitReachedException.class,
-                        e -> new OverlayException("the node accepts uploads of up to " + bytesMax + " bytes ("
+                        _ -> new OverlayException("the node accepts uploads of up to " + bytesMax + " bytes ("
                                 + UploadLimits.SETTING + ")"))
                 .via(new StallTimeout(STALL_TIMEOUT))
                 .via(upload)
@@ -67,7 +67,7 @@ final class RemoteWork {
                 })
                 .watchTermination((value, ended) -> {
                     request.auditResultOf(result);
-                    ended.whenComplete((done, failure) -> result.completeExceptionally(
+                    ended.whenComplete((_, failure) -> result.completeExceptionally(
                             failure == null ? new OverlayException("the client has closed the connection") : failure));
                     return value;
                 });

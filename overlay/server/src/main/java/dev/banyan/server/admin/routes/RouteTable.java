@@ -229,7 +229,7 @@ final class RouteTable {
         command("verify", DeploymentRoutes::verify, deployment(READ), RemoteDeployments::verificationView);
         command("repair", DeploymentRoutes::repair, deployment(DEPLOY), RemoteDeployments::commandView);
         command("remove", DeploymentRoutes::remove, deployment(REMOVE), RemoteDeployments::commandView);
-        post(UNKNOWN_COMMAND).accepts(ENVIRONMENT).local(ADMIN_TOKEN, request -> reject());
+        post(UNKNOWN_COMMAND).accepts(ENVIRONMENT).local(ADMIN_TOKEN, _ -> reject());
     }
 
     /** @param remoteView selects the environment of a remote request within its grant */
@@ -262,7 +262,7 @@ final class RouteTable {
                 .audited("push");
         post("/v1/images/push").remote(can(PUSH), UploadCommandRoutes::push).audited("push");
         post("/v1/images/remove")
-                .local(ADMIN_TOKEN, request -> ImageRoutes.remove(request, "", removal -> {}))
+                .local(ADMIN_TOKEN, request -> ImageRoutes.remove(request, "", _ -> {}))
                 .remote(can(REMOVE).and(RemoteImages::requireRemovable), RemoteImages::remove)
                 .audited("remove image");
     }
@@ -276,8 +276,8 @@ final class RouteTable {
 
     /** The OCI distribution API. A repository name may contain {@code blobs} or {@code manifests}, so routes are matched by the end of the path. */
     private static void registry() {
-        get("/v2/").acceptsAnyParameter().remote(can(READ), request -> PushRegistry.ping());
-        get("/v2").acceptsAnyParameter().remote(can(READ), request -> PushRegistry.ping());
+        get("/v2/").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
+        get("/v2").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
         registry(POST, "blobs/uploads/", PUSH, Operation.START_UPLOAD);
         registry(POST, "blobs/uploads", PUSH, Operation.START_UPLOAD);
         registry(GET, "blobs/uploads/{reference}", PUSH, Operation.UPLOAD_STATUS);

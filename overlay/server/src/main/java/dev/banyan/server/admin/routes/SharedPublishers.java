@@ -70,7 +70,7 @@ final class SharedPublishers {
                         target.options()
                                 .timeout()
                                 .orElse(backend.topicSettings().receiptTimeout())))
-                .thenCompose(subscribed -> shared.queue.add(access, messages))
+                .thenCompose(_ -> shared.queue.add(access, messages))
                 .whenComplete((outcome, failure) -> release(
                         target, shared, failure != null || outcome.failure().isPresent()));
     }

@@ -32,12 +32,12 @@ final class StateRoutes {
 
     static Route put(LocalRequest request) {
         byte[] value = request.body(PutValueRequest.class).value().getBytes(StandardCharsets.UTF_8);
-        return onSuccess(table(request).put(value), done -> ok(Map.of()));
+        return onSuccess(table(request).put(value), _ -> ok(Map.of()));
     }
 
     static Route remove(LocalRequest request) {
         request.requireEmptyBody();
-        return onSuccess(table(request).remove(), done -> ok(Map.of()));
+        return onSuccess(table(request).remove(), _ -> ok(Map.of()));
     }
 
     /** Streams the current values and then every change. */

@@ -113,7 +113,7 @@ final class SubscribeRoutes extends AllDirectives {
         OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
         return onSuccess(
                 endPreviousSession(request, requested, topic),
-                ended -> limit.ifBelowLimit(() -> {
+                _ -> limit.ifBelowLimit(() -> {
                     Source<SubscriptionEvent, NotUsed> events = withReadyLine(
                             requested
                                     .durableName()
@@ -150,7 +150,7 @@ final class SubscribeRoutes extends AllDirectives {
         }
         // The session may have saved its position before this acknowledgement.
         CompletionStage<Done> ended = session.hasEnded() ? session.ended() : session.end();
-        return onSuccess(ended.thenCompose(free -> backend.savePosition(fullName)), saved -> done);
+        return onSuccess(ended.thenCompose(_ -> backend.savePosition(fullName)), _ -> done);
     }
 
     private ListenOptions options(TopicAccess access, QueryParameters query) {
@@ -245,7 +245,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .mapMaterializedValue(subscription -> {
                     subscription
                             .ready()
-                            .whenComplete((done, failure) -> ready.complete(
+                            .whenComplete((_, failure) -> ready.complete(
                                     failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of()));
                     return NotUsed.getInstance();
                 });

@@ -101,7 +101,7 @@ final class TopicAccess {
         CompletableFuture<T> wait = stage.toCompletableFuture().copy();
         waits.add(wait);
         revocationError().ifPresent(wait::completeExceptionally);
-        return wait.whenComplete((value, failure) -> waits.remove(wait));
+        return wait.whenComplete((_, _) -> waits.remove(wait));
     }
 
     /** Fails a stream when the token is revoked. */

@@ -32,7 +32,7 @@ public final class TopicTokens {
         });
         tokens.stream()
                 .filter(token -> !before.containsKey(token))
-                .forEach(token -> changes.merge(token.name(), "added", (revoked, added) -> "changed"));
+                .forEach(token -> changes.merge(token.name(), "added", (_, _) -> "changed"));
         return changes.entrySet().stream()
                 .map(change -> new ReloadReport.Change("topic token " + change.getKey(), null, change.getValue()))
                 .toList();

@@ -61,7 +61,7 @@ final class TransferRoutes {
         Duration wait =
                 request.header(PreferredWait.HEADER).map(PreferredWait::of).orElse(Duration.ZERO);
         return withoutRequestTimeout(
-                () -> onSuccess(transfers.whenEnded(id, wait), ended -> reportOr404(id, transfers.sendReport(id))));
+                () -> onSuccess(transfers.whenEnded(id, wait), _ -> reportOr404(id, transfers.sendReport(id))));
     }
 
     static Route setLimit(LocalRequest request) {
@@ -87,13 +87,11 @@ final class TransferRoutes {
     }
 
     static Route links(LocalRequest request) {
-        return ifKnown(
-                request, members -> okWhenDone(request.backend().transfers().links(id(request))));
+        return ifKnown(request, _ -> okWhenDone(request.backend().transfers().links(id(request))));
     }
 
     static Route bottleneck(LocalRequest request) {
-        return ifKnown(
-                request, members -> okWhenDone(request.backend().transfers().bottleneck(id(request))));
+        return ifKnown(request, _ -> okWhenDone(request.backend().transfers().bottleneck(id(request))));
     }
 
     private static Route ifKnown(LocalRequest request, Function<TransferMembers, Route> handler) {

@@ -109,7 +109,7 @@ final class UploadRoutes {
         return defer(
                 request,
                 uploads.remove(uploads.get(request.caller(), request.variable(ID)))
-                        .thenApply(removed -> Map.of()));
+                        .thenApply(_ -> Map.of()));
     }
 
     private static Route defer(RemoteRequest request, CompletionStage<?> work) {
@@ -137,12 +137,12 @@ final class UploadRoutes {
                 .getDataBytes()
                 .completionTimeout(BODY_TIMEOUT)
                 .runForeach(part -> part.getByteBuffers().forEach(bytes::writeBytes), request.port().system)
-                .thenApply(done -> bytes)
+                .thenApply(_ -> bytes)
                 .toCompletableFuture();
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
         CompletableFuture<CompletionStage<?>> work = body.thenApply(handler);
-        var unused = work.thenCompose(started -> started.thenApply(Object.class::cast))
-                .whenComplete((result, failure) -> {
+        var _ = work.thenCompose(started -> started.thenApply(Object.class::cast))
+                .whenComplete((_, _) -> {
                     bytes.release();
                     buffers.release(grant, reserved);
                 });

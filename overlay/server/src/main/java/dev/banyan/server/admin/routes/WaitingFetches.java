@@ -34,7 +34,7 @@ final class WaitingFetches {
         Key key = new Key(id, request);
         CompletionStage<FetchedContent> content = id.isEmpty() || waiting.size() >= COUNT_MAX
                 ? fetch.get()
-                : waiting.computeIfAbsent(key, absent -> fetch.get());
-        return content.thenCompose(answer).whenComplete((answered, failure) -> waiting.remove(key, content));
+                : waiting.computeIfAbsent(key, _ -> fetch.get());
+        return content.thenCompose(answer).whenComplete((_, _) -> waiting.remove(key, content));
     }
 }

@@ -58,7 +58,7 @@ public final class ChunkIndex {
         AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
         IntStream.range(0, Math.min(THREADS_MAX, index.chunkCount() / run + 1))
                 .parallel()
-                .forEach(thread -> {
+                .forEach(_ -> {
                     try {
                         for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.chunkCount(); ) {
                             index.hashChunks(content, first, Math.min(index.chunkCount(), first + run));

@@ -100,7 +100,7 @@ public final class Upload {
         ByteBuf bytes = BufferPools.allocateAligned(BufferPools.FILES, bytesMax, 0);
         try {
             for (List<Integer> run : ChunkRuns.of(ChunkBatch.decode(batch, description, bytes), Integer.MAX_VALUE)) {
-                store(run.get(0), run.size(), bytes);
+                store(run.getFirst(), run.size(), bytes);
             }
         } catch (NoSpaceException e) {
             throw new UploadException(UploadException.Reason.NO_SPACE, String.valueOf(e.getMessage()));

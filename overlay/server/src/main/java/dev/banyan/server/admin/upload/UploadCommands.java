@@ -121,8 +121,7 @@ public final class UploadCommands {
 
     /** See {@link Upload#append}. The result is {@link UploadStore#nextBatchBytes}. */
     public CompletionStage<Integer> append(Upload upload, InputStream batch) {
-        return CompletableFuture.runAsync(() -> upload.append(batch), blocking)
-                .thenApply(stored -> store.nextBatchBytes());
+        return CompletableFuture.runAsync(() -> upload.append(batch), blocking).thenApply(_ -> store.nextBatchBytes());
     }
 
     /** See {@link UploadStore#remove}. */
@@ -166,7 +165,7 @@ public final class UploadCommands {
                 .thenCompose(content -> CompletableFuture.completedFuture(content)
                         .thenComposeAsync(command, blocking)
                         .whenCompleteAsync(
-                                (result, failure) -> {
+                                (_, failure) -> {
                                     content.close();
                                     if (removeOnSuccess && failure == null) {
                                         store.remove(upload);

@@ -43,7 +43,7 @@ public record UploadDescription(
                     "an upload needs one name, or up to " + NAMES_MAX + " for a push; had " + names.size());
         }
         if (purpose != Purpose.PUSH) {
-            TransferHeader.requireFileName(names.get(0));
+            TransferHeader.requireFileName(names.getFirst());
         }
         long least = purpose == Purpose.DEPLOY ? 1 : 0;
         long most = purpose == Purpose.PUSH ? 0 : Math.min(index.bytes(), DirectoryHeader.MANIFEST_BYTES_MAX);
@@ -64,6 +64,6 @@ public record UploadDescription(
 
     /** Returns the name of the content, or "the image archive" for a push. */
     String label() {
-        return purpose == Purpose.PUSH ? "the image archive" : names.get(0);
+        return purpose == Purpose.PUSH ? "the image archive" : names.getFirst();
     }
 }

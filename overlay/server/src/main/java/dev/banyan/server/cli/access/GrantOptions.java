@@ -188,7 +188,7 @@ final class GrantOptions {
                 throw new IllegalArgumentException(
                         "--claim must be NAME=PATTERN, such as repository=acme/shop, was '" + claim + "'");
             }
-            required.computeIfAbsent(claim.substring(0, equals), name -> new ArrayList<>())
+            required.computeIfAbsent(claim.substring(0, equals), _ -> new ArrayList<>())
                     .add(claim.substring(equals + 1));
         }
         OidcTrust trust = new OidcTrust(HostedIssuer.urlOf(issuer), audience == null ? "banyan" : audience, required);

@@ -53,7 +53,7 @@ record HostedIssuer(String name, String url, List<String> ownerClaims) {
                                     .allMatch(pattern -> hosted.restrictsToOneOwner(claim.getKey(), pattern)))) {
                 throw new IllegalArgumentException(
                         "an OIDC grant needs a claim that identifies your project, such as --claim "
-                                + hosted.ownerClaims.get(0)
+                                + hosted.ownerClaims.getFirst()
                                 + "=acme/shop, without '*' before the first '/'; otherwise every user of "
                                 + hosted.name + " could use it");
             }
@@ -68,6 +68,6 @@ record HostedIssuer(String name, String url, List<String> ownerClaims) {
         String[] parts = pattern.split(":", 3);
         return parts.length > 1
                 && Stream.concat(Stream.of("repo"), ownerClaims.stream()).anyMatch(parts[0]::equals)
-                && restrictsToOneOwner(ownerClaims.get(0), parts[1]);
+                && restrictsToOneOwner(ownerClaims.getFirst(), parts[1]);
     }
 }

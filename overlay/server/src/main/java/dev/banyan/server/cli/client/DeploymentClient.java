@@ -66,7 +66,7 @@ public final class DeploymentClient {
                         connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, environmentQuery(), name)
                 .execute(
                         () -> UploadSource.forDeployment(file, options.directory()),
-                        content -> List.of(name),
+                        _ -> List.of(name),
                         "/v1/deploy",
                         id -> DeployUploadRequest.of(id, name, options, dryRun),
                         type);
@@ -97,7 +97,7 @@ public final class DeploymentClient {
 
     private DeployOptions withImageNamesOnNode(DeployOptions options) {
         return options.images()
-                .filter(names -> isRemote())
+                .filter(_ -> isRemote())
                 .map(names -> options.withImages(names.stream()
                         .map(name ->
                                 connection.nameOnNode(PushedName.parse(name)).toString())
@@ -149,7 +149,7 @@ public final class DeploymentClient {
     public Optional<GenerationLine> currentGeneration(String name) {
         return findHistory(name)
                 .filter(DeploymentHistory::deployed)
-                .map(history -> history.generations().get(0));
+                .map(history -> history.generations().getFirst());
     }
 
     private Optional<DeploymentHistory> findHistory(String name) {

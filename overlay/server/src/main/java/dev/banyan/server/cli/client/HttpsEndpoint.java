@@ -85,7 +85,7 @@ final class HttpsEndpoint {
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(sockets);
             if (isPinned) {
-                https.setHostnameVerifier((host, verifiedByPin) -> true);
+                https.setHostnameVerifier((_, _) -> true);
             }
         }
         connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());

@@ -91,7 +91,7 @@ public final class TransferClient {
         return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.SEND, "", name)
                 .execute(
                         source,
-                        content -> List.of(name),
+                        _ -> List.of(name),
                         "/v1/send",
                         id -> SendUploadRequest.of(id, options),
                         SendReport.class);

@@ -135,7 +135,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
                 @Override
                 public void write(byte[] bytes, int from, int length) throws IOException {
                     CompletableFuture<Boolean> written = new CompletableFuture<>();
-                    var unused = written.completeOnTimeout(false, WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    var _ = written.completeOnTimeout(false, WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                             .thenAccept(TunnelSocket.this::closeUnless);
                     try {
                         out.write(bytes, from, length);

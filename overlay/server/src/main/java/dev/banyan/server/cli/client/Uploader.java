@@ -185,7 +185,7 @@ final class Uploader {
                 : connection.console().progressOrLog("uploading", totalBytes, "")) {
             Callable<SentBatch> batch = () -> sendBatch(upload, content, index, unsent);
             for (int request = 0; request < REQUESTS_IN_FLIGHT; request++) {
-                var unused = batches.submit(batch);
+                var _ = batches.submit(batch);
             }
             long doneBytes = 0;
             long sentBytes = 0;
@@ -204,7 +204,7 @@ final class Uploader {
                 sentBytes += sent.sentBytes();
                 progress.advanceTo(doneBytes);
                 if (!unsent.isEmpty()) {
-                    var unused = batches.submit(batch);
+                    var _ = batches.submit(batch);
                 }
             }
             return sentBytes;

@@ -158,12 +158,12 @@ public final class DeploymentCommand {
             console.printJson(
                     name == null
                                     || (reports.size() > 1
-                                            && !reports.get(0).environment().isEmpty())
+                                            && !reports.getFirst().environment().isEmpty())
                             ? Map.of("deployments", reports)
-                            : reports.get(0));
+                            : reports.getFirst());
         } else if (name != null) {
             for (DeploymentReport report : reports) {
-                if (!report.equals(reports.get(0))) {
+                if (!report.equals(reports.getFirst())) {
                     console.print("");
                 }
                 DeploymentText.details(report).forEach(console::print);
@@ -219,7 +219,7 @@ public final class DeploymentCommand {
                             ? " is unhealthy on "
                             : " is not intact on ")
                     + DeploymentText.names(bad) + " ("
-                    + DeploymentText.cause(bad.get(0)) + ")"
+                    + DeploymentText.cause(bad.getFirst()) + ")"
                     + (checks.repair
                             ? ""
                             : "; 'banyan deployment status " + DeploymentText.commandArguments(report) + " --repair"
@@ -236,7 +236,7 @@ public final class DeploymentCommand {
                 throw new CommandFailedException(unverified
                         + DeploymentText.names(members)
                         + (state == DeploymentStatus.MemberState.REFUSED
-                                ? ": " + members.get(0).detail()
+                                ? ": " + members.getFirst().detail()
                                 : " (" + state.name().toLowerCase(Locale.ROOT) + "); try again later"));
             }
         }

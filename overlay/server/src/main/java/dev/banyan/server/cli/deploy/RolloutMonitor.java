@@ -233,7 +233,7 @@ public final class RolloutMonitor {
         List<Member> refusing = report.membersIn(MemberState.REFUSED);
         if (!refusing.isEmpty()) {
             console.note("banyan: refused by " + DeploymentText.names(refusing) + ": "
-                    + refusing.get(0).detail());
+                    + refusing.getFirst().detail());
         }
     }
 
@@ -245,7 +245,7 @@ public final class RolloutMonitor {
         List<Member> troubled = DeploymentText.troubledMembers(report);
         String unhealthy = troubled.isEmpty()
                 ? ""
-                : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.get(0)) + ")";
+                : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.getFirst()) + ")";
         if (generation.state().equals("SUPERSEDED")) {
             return "the rollout of " + DeploymentText.title(report) + " was " + report.reason();
         }
@@ -254,14 +254,15 @@ public final class RolloutMonitor {
                 .toList();
         if (generation.action().equals("rollback") && troubled.isEmpty() && !refusing.isEmpty()) {
             return "the rollback of " + DeploymentText.title(report) + " is incomplete on "
-                    + DeploymentText.names(refusing) + ": " + refusing.get(0).detail();
+                    + DeploymentText.names(refusing) + ": "
+                    + refusing.getFirst().detail();
         }
         if (generation.action().equals("rollback")) {
             return "the rollback of " + DeploymentText.title(report)
                     + (unhealthy.isEmpty()
                             ? " is confirmed by no member yet"
                             : " is incomplete on " + unhealthy + "; "
-                                    + (troubled.get(0).state() == MemberState.UNCHANGED
+                                    + (troubled.getFirst().state() == MemberState.UNCHANGED
                                             ? "stop the service there, or deploy another version"
                                             : quotedCommand("deployment status --repair", report) + " tries again"));
         }

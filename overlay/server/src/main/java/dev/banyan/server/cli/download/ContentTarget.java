@@ -37,7 +37,7 @@ final class ContentTarget implements AutoCloseable {
     private final Thread exitHook = new Thread(this::close);
 
     private @Nullable PartialFile partial;
-    private Consumer<String> notes = note -> {};
+    private Consumer<String> notes = _ -> {};
 
     /** The content version to record when {@link #close} keeps an incomplete file; null if that file is to be deleted. */
     private @Nullable String resumableVersion;

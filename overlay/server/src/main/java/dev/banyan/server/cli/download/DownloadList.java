@@ -95,7 +95,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         if (lines.isEmpty()) {
             return;
         }
-        Entry first = entry(lines.get(0), HttpUrl::parse);
+        Entry first = entry(lines.getFirst(), HttpUrl::parse);
         NameIndex names = new NameIndex(lines.size(), index -> key(get(index)));
         BitSet nested = new BitSet();
         HttpUrl previous = first.url();

@@ -208,7 +208,7 @@ public final class GetCommand implements Runnable {
         HubDirectory directory = new HubDirectory(console, root, snapshot);
         directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
             try {
-                directory.stage(entry, file -> download(downloader, entry, file, progress, (bytes, from) -> {}));
+                directory.stage(entry, file -> download(downloader, entry, file, progress, (_, _) -> {}));
             } catch (CommandFailedException e) {
                 throw HubClient.withHubAdvice(e);
             }
@@ -228,7 +228,7 @@ public final class GetCommand implements Runnable {
     private void getAll(
             List<DownloadList.Entry> entries, Function<Downloader, BiConsumer<DownloadList.Entry, Progress>> work) {
         try (Downloader downloader = new Downloader(console, node, Netrc.read(console, environment), timeout);
-                Progress bar = noProgress ? bytes -> {} : console.progress("downloading", 1)) {
+                Progress bar = noProgress ? _ -> {} : console.progress("downloading", 1)) {
             new ListRunner(console, entries, bar).run(list.parallel(), work.apply(downloader));
         }
     }
@@ -301,10 +301,7 @@ public final class GetCommand implements Runnable {
                         targets.otherMembers(console, node.client()),
                         0));
         String from = downloader.download(
-                uri,
-                options,
-                target,
-                bytes -> noProgress ? done -> {} : console.progressOrLog("downloading", bytes, ""));
+                uri, options, target, bytes -> noProgress ? _ -> {} : console.progressOrLog("downloading", bytes, ""));
         if (file != null) {
             printResult(file, target.bytes(), startNanos, from);
         }

@@ -129,7 +129,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                     return new Page(Json.read(body, JsonNode.class), ResponseHead.nextPage(answer.headers("Link")));
                 }
                 wait = retries.delayAfterOutage(true, answer.retryAfter(), 0, System.nanoTime())
-                        .filter(time -> ResponseHead.isTransient(answer.status()))
+                        .filter(_ -> ResponseHead.isTransient(answer.status()))
                         .orElseThrow(() -> refusal(answer));
                 answer.retryAfter()
                         .ifPresent(time -> console.note(

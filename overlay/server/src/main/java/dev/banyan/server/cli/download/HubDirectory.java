@@ -78,7 +78,8 @@ final class HubDirectory {
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
             // With credentials, keep the record private: whoever knows a digest can get the content from the cache.
-            boolean isPrivate = !snapshot.selected().get(0).options().headers().isEmpty();
+            boolean isPrivate =
+                    !snapshot.selected().getFirst().options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
                     .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
             for (Map.Entry<String, Path> file : staged.entrySet()) {

@@ -44,7 +44,7 @@ record HubEnvironment(Map<String, String> variables) {
         if (!variable("HF_HUB_DISABLE_IMPLICIT_TOKEN").orElse("").matches("(?i)1|on|yes|true")) {
             headers.computeIfAbsent(
                     "Authorization",
-                    name -> variable("HF_TOKEN")
+                    _ -> variable("HF_TOKEN")
                             .or(() -> variable("HUGGING_FACE_HUB_TOKEN"))
                             .or(this::storedToken)
                             .map("Bearer "::concat)

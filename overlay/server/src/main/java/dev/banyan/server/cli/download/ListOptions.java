@@ -69,7 +69,7 @@ final class ListOptions {
         ParseResult given = spec.commandLine().getParseResult();
         if (isGiven() == given.hasMatchedPositional(0)) {
             throw new UsageException(
-                    "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
+                    "give either " + spec.positionalParameters().getFirst().paramLabel() + " or -i LIST");
         }
         String argument = given.matchedPositionalValue(0, "");
         // Reject only files whose name suggests a list: any other argument may be an image that is named like a file.

@@ -60,8 +60,8 @@ public final class PinCommand {
                 new TreeMap<>(Comparator.comparing(Pins.Summary::name).thenComparing(Pins.Summary::toString));
         report.members().forEach((member, listing) -> {
             listing.pins()
-                    .forEach(pin -> holders.computeIfAbsent(pin, any -> new ArrayList<>())
-                            .add(member));
+                    .forEach(pin ->
+                            holders.computeIfAbsent(pin, _ -> new ArrayList<>()).add(member));
             if (listing.omitted() > 0) {
                 console.note("banyan: " + member + " has " + listing.omitted()
                         + " more pins; narrow the list with a prefix");

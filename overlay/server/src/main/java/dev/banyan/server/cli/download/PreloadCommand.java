@@ -168,8 +168,8 @@ public final class PreloadCommand implements Runnable {
         if (to.equals(List.of("0"))) {
             throw new UsageException("--to 0 selects no member; give a count of 1 or more");
         }
-        boolean isNumber = to.size() == 1 && NUMBER.matcher(to.get(0)).matches();
-        recipientCount = isNumber ? Integer.parseInt(to.get(0)) : 0;
+        boolean isNumber = to.size() == 1 && NUMBER.matcher(to.getFirst()).matches();
+        recipientCount = isNumber ? Integer.parseInt(to.getFirst()) : 0;
         recipients = targets.isGiven()
                 ? targets.otherMembers(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
@@ -190,7 +190,7 @@ public final class PreloadCommand implements Runnable {
             FetchOptions options = fetch.options(false);
             if (list.isGiven()) {
                 DownloadList entries = list.read(System.in, options, false);
-                preloadAll(defaultPinName(entries), "", entries, entry -> Optional.empty());
+                preloadAll(defaultPinName(entries), "", entries, _ -> Optional.empty());
             } else if (HubReference.hasHubScheme(content)) {
                 HubSnapshot model = list.resolveSnapshot(content, options, console, node, System.getenv());
                 preloadAll(

@@ -154,7 +154,7 @@ public final class StoreCommand {
         PruneReport report = node.client().storage().prune(request);
         console.printResult(json, report, () -> StorageText.of(report, console.resultColumns()));
         if (!report.failures().isEmpty()) {
-            throw new CommandFailedException(report.failures().get(0)
+            throw new CommandFailedException(report.failures().getFirst()
                     + (report.failures().size() > 1
                             ? ", and " + (report.failures().size() - 1) + " more"
                             : "")
@@ -261,7 +261,7 @@ public final class StoreCommand {
             Optional<HttpUrl> url = urlOf(typed);
             String text = url.map(HttpUrl::toString).orElse(typed);
             String key =
-                    url.filter(any -> !typed.contains("?#")).map(rules::address).orElse(typed);
+                    url.filter(_ -> !typed.contains("?#")).map(rules::address).orElse(typed);
             List<Item> matching = items.stream()
                     .filter(item -> matches(item, key) || item.key().equals(rules.upgradeKey(typed)))
                     .toList();

@@ -172,11 +172,11 @@ public final class TokenCommand {
                 console.print(token.text());
             } else {
                 boolean hasOneName =
-                        terms.names().size() == 1 && !terms.names().get(0).contains("*");
+                        terms.names().size() == 1 && !terms.names().getFirst().contains("*");
                 // echo is a shell builtin, so the token appears in no process list.
                 console.print("echo " + token.text() + " | "
                         + NodeSetup.launcherCommand().replaceFirst(".*/.*", "./banyan") + " join -"
-                        + (hasOneName ? " --name " + options.names.get(0) : ""));
+                        + (hasOneName ? " --name " + options.names.getFirst() : ""));
                 console.note("token " + line.id() + " enrols "
                         + (terms.uses() == 0
                                 ? "any number of " + line.role() + " nodes"

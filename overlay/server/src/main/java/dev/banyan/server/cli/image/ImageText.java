@@ -63,7 +63,7 @@ final class ImageText {
     static List<String> members(List<PushReport.Member> members) {
         Map<List<String>, List<String>> names = new LinkedHashMap<>();
         members.forEach(
-                member -> names.computeIfAbsent(List.of(member.state(), member.detail()), key -> new ArrayList<>())
+                member -> names.computeIfAbsent(List.of(member.state(), member.detail()), _ -> new ArrayList<>())
                         .add(member.name()));
         List<String> lines = new ArrayList<>();
         names.forEach((state, memberNames) -> lines.add(memberNames.size() + " "

@@ -128,7 +128,7 @@ final class PushCommand implements Runnable {
         PushProgress progress = new PushProgress();
         PushReport last = detach
                 ? pushed
-                : awaitPush(client, pushed.images().get(0).push(), progress, admin.remainingWait(waiting.limit()));
+                : awaitPush(client, pushed.images().getFirst().push(), progress, admin.remainingWait(waiting.limit()));
         List<String> notes = new ArrayList<>(pushed.notes());
         if (!detach) {
             last.notes().forEach(note -> console.note("banyan: " + note));
@@ -141,7 +141,7 @@ final class PushCommand implements Runnable {
             ImageText.members(progress.members()).forEach(console::print);
             SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
-        String author = pushed.images().get(0).author();
+        String author = pushed.images().getFirst().author();
         if (progress.isOnlyOn(author)) {
             console.note("banyan: warning: only " + author
                     + " has the image, so other members can catch up only while it runs; check 'banyan member list'");

@@ -42,7 +42,7 @@ final class Browser {
     static boolean open(List<String> opener, Path page, String address) {
         try {
             writePrivate(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + address + "\">\n");
-            Programs.builder(List.of(opener.get(0), page.toAbsolutePath().toString()))
+            Programs.builder(List.of(opener.getFirst(), page.toAbsolutePath().toString()))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

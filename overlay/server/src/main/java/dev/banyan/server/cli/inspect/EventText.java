@@ -139,9 +139,9 @@ final class EventText {
         return formatIfPresent(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
                 + (root
                         ? ""
-                        : formatIfPresent(entry.rttMillis(), (millis, text) -> ", round trip " + text)
+                        : formatIfPresent(entry.rttMillis(), (_, text) -> ", round trip " + text)
                                 + formatIfPresent(
-                                        entry.delayToRootMillis(), (millis, text) -> ", " + text + " from the root"));
+                                        entry.delayToRootMillis(), (_, text) -> ", " + text + " from the root"));
     }
 
     private static String formatIfPresent(@Nullable Double millis, BiFunction<Double, String, String> phrase) {

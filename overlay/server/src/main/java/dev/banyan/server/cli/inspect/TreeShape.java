@@ -21,8 +21,7 @@ final class TreeShape {
         for (TreeReport.Node node : report.nodes()) {
             nodes.put(node.name(), node);
             if (node.parent() != null) {
-                children.computeIfAbsent(node.parent(), parent -> new ArrayList<>())
-                        .add(node.name());
+                children.computeIfAbsent(node.parent(), _ -> new ArrayList<>()).add(node.name());
             }
         }
     }

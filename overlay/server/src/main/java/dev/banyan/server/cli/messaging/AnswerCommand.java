@@ -95,7 +95,7 @@ public final class AnswerCommand implements Runnable {
 
     /** @throws CommandFailedException if there is no such program */
     private void requireProgram() {
-        String name = command.get(0);
+        String name = command.getFirst();
         if (Programs.find(name).isEmpty()) {
             throw new CommandFailedException("cannot run " + name + ": not found or not executable");
         }
@@ -117,7 +117,7 @@ public final class AnswerCommand implements Runnable {
     /** @throws CommandFailedException if the program produces no usable response */
     private String runProgram(String question) {
         long endNanos = System.nanoTime() + within.toNanos();
-        String name = command.get(0);
+        String name = command.getFirst();
         Process program;
         try {
             program = Programs.builder(command)

@@ -135,7 +135,7 @@ public final class AskCommand implements Runnable {
         }
         Map<String, List<String>> byText = new LinkedHashMap<>();
         byMember.forEach((member, text) ->
-                byText.computeIfAbsent(text.strip(), same -> new ArrayList<>()).add(member));
+                byText.computeIfAbsent(text.strip(), _ -> new ArrayList<>()).add(member));
         List<Map.Entry<String, List<String>>> groups = new ArrayList<>(byText.entrySet());
         groups.sort(Comparator.comparingInt(group -> -group.getValue().size()));
         listing.shownRows(groups)

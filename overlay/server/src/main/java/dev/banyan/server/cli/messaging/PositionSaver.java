@@ -36,7 +36,7 @@ final class PositionSaver implements AutoCloseable {
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::save, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

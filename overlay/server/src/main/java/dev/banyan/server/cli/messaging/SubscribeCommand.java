@@ -241,7 +241,7 @@ public final class SubscribeCommand implements Runnable {
             throw new UsageException("a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
         }
         try {
-            DeliveryLimit unused = new DeliveryLimit(maxDeliveries, deadLetter);
+            var _ = new DeliveryLimit(maxDeliveries, deadLetter);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

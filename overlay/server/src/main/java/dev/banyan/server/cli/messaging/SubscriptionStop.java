@@ -92,7 +92,7 @@ final class SubscriptionStop {
 
     private void awaitSignal() {
         try {
-            boolean unused = signalled.await(SIGNAL_DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = signalled.await(SIGNAL_DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

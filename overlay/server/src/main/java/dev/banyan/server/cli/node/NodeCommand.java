@@ -225,7 +225,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
 
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
-        var unused = signal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
+        var _ = signal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
         try {
             report.awaitReady(node, ended);
         } catch (CommandFailedException e) {

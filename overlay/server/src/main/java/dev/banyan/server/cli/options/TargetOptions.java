@@ -96,7 +96,7 @@ public final class TargetOptions {
      * @param withSelf whether the request includes the node itself
      */
     public List<String> criteria(Console console, AdminClient client, boolean withSelf) {
-        var unused = choose(to(), console, client, withSelf);
+        var _ = choose(to(), console, client, withSelf);
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 

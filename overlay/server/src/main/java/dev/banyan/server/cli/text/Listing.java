@@ -42,7 +42,7 @@ public record Listing(boolean shorten) {
             return List.of();
         }
         List<String> lines =
-                new ArrayList<>(Columns.lines(Columns.left(rows.get(0).size()), shownRows(rows)));
+                new ArrayList<>(Columns.lines(Columns.left(rows.getFirst().size()), shownRows(rows)));
         lines.addAll(moreLine(rows.size(), hint));
         return lines;
     }

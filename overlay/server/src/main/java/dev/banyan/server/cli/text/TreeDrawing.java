@@ -80,7 +80,7 @@ public final class TreeDrawing {
         if (rows.isEmpty()) {
             return List.of();
         }
-        int figures = rows.get(0).row().figures().size();
+        int figures = rows.getFirst().row().figures().size();
         List<String> text = text(figures, Integer.MAX_VALUE);
         while (figures > 0 && longest(text) > width) {
             figures--;

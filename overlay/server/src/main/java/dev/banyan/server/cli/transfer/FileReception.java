@@ -192,7 +192,7 @@ final class FileReception {
             Optional<TransferStatus> transfer = group.transfers().stream()
                     .filter(FileReception::isRelevant)
                     .filter(t -> request.fileName().map(t.fileName()::equals).orElse(true))
-                    .reduce((older, newer) -> newer);
+                    .reduce((_, newer) -> newer);
             if (transfer.isPresent()) {
                 return transfer.get();
             }

@@ -40,7 +40,7 @@ final class RecipientsText {
                     + Listing.tally(members.stream().map(RecipientsText::state).toList()));
             members.sort(Comparator.comparingInt(RecipientsText::urgency)
                     .reversed()
-                    .thenComparing(Member::verifiedBytes)
+                    .thenComparingLong(Member::verifiedBytes)
                     .thenComparing(Member::member));
         } else {
             members.sort(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))

@@ -75,7 +75,7 @@ public final class ReleaseListCommand implements Runnable {
         Map<String, Row> rows = new LinkedHashMap<>();
         report.versions().stream()
                 .sorted(Comparator.comparing(Version::name))
-                .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), key -> new Row())
+                .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), _ -> new Row())
                         .copies
                         .add(version));
         Table table = new Table()
@@ -87,11 +87,11 @@ public final class ReleaseListCommand implements Runnable {
                 .figure("entries", 2)
                 .name("source");
         rows.values().stream()
-                .sorted(Comparator.comparing((Row row) -> row.copies.get(0).name())
+                .sorted(Comparator.comparing((Row row) -> row.copies.getFirst().name())
                         .thenComparing(Row::currentCount, Comparator.reverseOrder())
                         .thenComparing(Row::latestSince, Comparator.reverseOrder()))
                 .forEach(row -> {
-                    Version version = row.copies.get(0);
+                    Version version = row.copies.getFirst();
                     table.row(List.of(
                             version.name(),
                             VersionId.abbreviate(version.version()),
@@ -126,7 +126,7 @@ public final class ReleaseListCommand implements Runnable {
                 lacking.remove(version.source());
                 if (version.present()) {
                     lacking.remove(version.member());
-                    running.computeIfAbsent(version.version(), id -> new ArrayList<>())
+                    running.computeIfAbsent(version.version(), _ -> new ArrayList<>())
                             .add(version.member());
                 }
             }

@@ -242,7 +242,7 @@ public final class SendCommand implements Runnable {
                 .getParseResult()
                 .matchedPositional(0)
                 .originalStringValues()
-                .get(0);
+                .getFirst();
         Matcher url = URL.matcher(typed);
         if (url.matches() && !Files.exists(file)) {
             String last = url.group("last");

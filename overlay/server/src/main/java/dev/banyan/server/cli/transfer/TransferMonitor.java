@@ -146,7 +146,7 @@ public final class TransferMonitor {
                 "the transfer continues; 'banyan transfer cancel " + initial.id() + node.asArguments() + "' stops it";
         return Interruptible.await(signals, interruptNote, () -> {
             try (Progress progress = initial.rollbackVersion() != null
-                    ? bytes -> {}
+                    ? _ -> {}
                     : console.progressOrLog("sending", initial.fileBytes(), "per recipient")) {
                 // The transfer of piped input has been running since its first bytes were read.
                 progress.setPriorElapsed(Duration.ofMillis(Math.round(initial.seconds() * 1000)));

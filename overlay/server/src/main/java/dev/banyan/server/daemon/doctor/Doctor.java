@@ -99,7 +99,7 @@ public final class Doctor {
                 .ifPresent(findings::add);
         boolean free = running.isEmpty() && hostsOk && checkPorts(settings, admin);
         running.ifPresent(this::checkRunningNode);
-        running.filter(status -> linkHostOk && settings.edge().inbound())
+        running.filter(_ -> linkHostOk && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
                         status.dataAddress(), settings.link().listen(), Hosts::isUnassignedAddress, Doctor::isFree))
                 .ifPresent(findings::add);
@@ -111,7 +111,7 @@ public final class Doctor {
                 .ifPresent(findings::addAll);
         checkSignatures(settings, running);
         findings.addAll(IssuerCheck.run(banyan, settings, running));
-        running.filter(status -> !isEdge)
+        running.filter(_ -> !isEdge)
                 .flatMap(status ->
                         CoreDirectory.sizeAdvice(status.membership().members().size()))
                 .ifPresent(advice -> findings.add(Finding.warning("node", advice)));

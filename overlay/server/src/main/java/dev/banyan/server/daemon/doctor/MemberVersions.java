@@ -22,7 +22,7 @@ public final class MemberVersions {
             if (version == null) {
                 unknown.add(member.name());
             } else {
-                byVersion.computeIfAbsent(version, absent -> new ArrayList<>()).add(member.name());
+                byVersion.computeIfAbsent(version, _ -> new ArrayList<>()).add(member.name());
             }
         }
     }

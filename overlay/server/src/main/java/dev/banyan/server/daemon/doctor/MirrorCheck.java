@@ -47,7 +47,7 @@ final class MirrorCheck {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MILLIS);
             socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            var unused = socket.getInputStream().read();
+            var _ = socket.getInputStream().read();
             return Optional.empty();
         } catch (SocketTimeoutException e) {
             return Optional.of(Finding.problem(

@@ -25,7 +25,7 @@ public final class SiteCheck {
                 // Sites inferred from a NAT address need no labels, and are no reason to label the other members.
                 .filter(member -> !member.hasNatSite())
                 .forEach(member -> sites.computeIfAbsent(
-                                Objects.requireNonNullElse(member.site(), ""), absent -> new ArrayList<>())
+                                Objects.requireNonNullElse(member.site(), ""), _ -> new ArrayList<>())
                         .add(member));
         List<Finding> findings = new ArrayList<>();
         if (sites.size() < 2) {

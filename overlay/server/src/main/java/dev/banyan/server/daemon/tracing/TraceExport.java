@@ -37,7 +37,7 @@ public final class TraceExport implements AutoCloseable {
             return new TraceExport(AutoConfiguredOpenTelemetrySdk.builder()
                     .disableShutdownHook()
                     .addPropertiesSupplier(() -> DEFAULTS)
-                    .addPropertiesCustomizer(environment -> own)
+                    .addPropertiesCustomizer(_ -> own)
                     .build()
                     .getOpenTelemetrySdk());
         } catch (ConfigurationException e) {

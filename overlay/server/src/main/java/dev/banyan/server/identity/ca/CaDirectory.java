@@ -120,7 +120,7 @@ public record CaDirectory(Path path) {
                         Content.of(files.trusted(), List.copyOf(trusted)),
                         Content.of(files.certificate(), chain),
                         Content.of(files.key(), keys.getPrivate())));
-        return new Issued(files, chain.get(0).getNotAfter().toInstant());
+        return new Issued(files, chain.getFirst().getNotAfter().toInstant());
     }
 
     /** Whether the directory has a CA, or a part of one. */
@@ -147,7 +147,7 @@ public record CaDirectory(Path path) {
                 Files.newDirectoryStream(path, node -> Files.exists(node.resolve("certificate.pem")))) {
             for (Path node : nodes) {
                 issued.add(PemFile.readCertificates(node.resolve("certificate.pem"))
-                        .get(0));
+                        .getFirst());
             }
         }
         return issued;

@@ -297,9 +297,9 @@ public final class Issuer {
                 || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
         EnrolledNode.First first = same.filter(this::isActive)
                 .map(EnrolledNode::first)
-                .orElseGet(() -> EnrolledNode.First.of(chain.get(0)));
+                .orElseGet(() -> EnrolledNode.First.of(chain.getFirst()));
         save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), first)
-                .with(chain.get(0), request.declaration()));
+                .with(chain.getFirst(), request.declaration()));
         LOG.info(
                 "enrolled {} from {} as {} node with token {}{}: serial {}",
                 name,
@@ -307,7 +307,7 @@ public final class Issuer {
                 token.terms().core() ? "a core" : "an edge",
                 token.id(),
                 grant.replaces() ? ", replacing another machine" : "",
-                chain.get(0).getSerialNumber().toString(16));
+                chain.getFirst().getSerialNumber().toString(16));
         return granted(chain, now, token.terms().deployers());
     }
 
@@ -339,7 +339,7 @@ public final class Issuer {
     private EnrolResponse renew(EnrolRequest.Received received) throws IOException {
         EnrolRequest request = received.request();
         String name = request.name();
-        X509Certificate current = request.chain().get(0);
+        X509Certificate current = request.chain().getFirst();
         Instant now = clock.instant();
         if (!isSigned(received)
                 || !CertificateNames.of(current).contains(name)
@@ -370,14 +370,14 @@ public final class Issuer {
                 .orElseGet(() -> EnrolledNode.imported(name, current));
         List<X509Certificate> chain =
                 request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
-        save(node.with(chain.get(0), request.declaration()));
+        save(node.with(chain.getFirst(), request.declaration()));
         return granted(chain, now, List.of());
     }
 
     private List<X509Certificate> issueSuccessor(EnrolRequest.Received received, Instant now) throws IOException {
         EnrolRequest request = received.request();
         String name = request.name();
-        X509Certificate current = request.chain().get(0);
+        X509Certificate current = request.chain().getFirst();
         // A certificate supersedes those that start earlier, so it is not backdated beyond its predecessor.
         Instant afterCurrent =
                 Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
@@ -392,7 +392,7 @@ public final class Issuer {
         LOG.info(
                 "renewed the certificate of {}: serial {}",
                 name,
-                chain.get(0).getSerialNumber().toString(16));
+                chain.getFirst().getSerialNumber().toString(16));
         return chain;
     }
 

@@ -276,7 +276,7 @@ public record IssuerDirectory(Path path) {
                         new CertificateAuthority.Subject(name, key, false),
                         CertificateAuthority.validFrom(now, lifetime, List.of()),
                         now.plus(lifetime));
-        write(EnrolledNode.imported(name, chain.get(0)).with(chain.get(0), declaration));
+        write(EnrolledNode.imported(name, chain.getFirst()).with(chain.getFirst(), declaration));
         return chain;
     }
 

@@ -72,7 +72,7 @@ final class IssuerFiles {
     /** Whether a backup may contain this path. */
     static boolean isIncluded(String name) {
         List<String> parts = List.of(name.split("/", -1));
-        return (MEMBERSHIP.contains(name) || DIRECTORIES.contains(parts.get(0)))
+        return (MEMBERSHIP.contains(name) || DIRECTORIES.contains(parts.getFirst()))
                 && parts.size() <= DEPTH_MAX
                 && parts.stream().allMatch(part -> part.matches("[^.\\\\\\x00][^\\\\\\x00]*"))
                 && !name.endsWith(AtomicFile.TEMPORARY_SUFFIX)

@@ -337,7 +337,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(
                             () -> started.handle(host, request).encode(), thread)
-                    .whenComplete((response, fault) -> {
+                    .whenComplete((_, fault) -> {
                         if (fault != null) {
                             LOG.error("the issuer failed to handle a request from {}", host, fault);
                         }

@@ -110,11 +110,10 @@ final class JoinRules {
                 isTaken && wanted.enrolled().filter(EnrolledNode::edge).isEmpty();
         Optional<String> protection = wanted.reservedBy()
                 .map(node -> "has permissions on " + node)
-                .or(() -> wanted.enrolled()
-                        .filter(EnrolledNode::byName)
-                        .map(node -> "was enrolled with a token of its own"))
+                .or(() ->
+                        wanted.enrolled().filter(EnrolledNode::byName).map(_ -> "was enrolled with a token of its own"))
                 .or(() -> Optional.of("may belong to a core node")
-                        .filter(text -> mayBeCore && !token.terms().core()));
+                        .filter(_ -> mayBeCore && !token.terms().core()));
         if (protection.isPresent() && !token.listsExactly(name)) {
             return deny("the name " + name + " " + protection.get() + ", so it needs a token from " + create
                     + (isTaken ? " --replace'" : "'"));

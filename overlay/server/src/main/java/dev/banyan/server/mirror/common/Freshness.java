@@ -57,7 +57,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
         Optional<Long> lifetime = Optional.ofNullable(directives.get("s-maxage"))
                 .or(() -> Optional.ofNullable(directives.get("max-age")))
                 .or(() -> response.header("Expires")
-                        .map(text -> response.date("Expires")
+                        .map(_ -> response.date("Expires")
                                         .map(Instant::toEpochMilli)
                                         .orElse(date)
                                 - date));

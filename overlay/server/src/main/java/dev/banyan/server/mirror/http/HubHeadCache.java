@@ -65,7 +65,7 @@ final class HubHeadCache {
                             && answer.header("X-Repo-Commit").isPresent());
             own.answer()
                     .complete(Optional.of(answer)
-                            .filter(any -> isAllowed && HubFiles.isHubResponse(request, answer.responses())));
+                            .filter(_ -> isAllowed && HubFiles.isHubResponse(request, answer.responses())));
             return answer;
         } finally {
             own.answer().complete(Optional.empty());

@@ -30,7 +30,7 @@ final class HubRedirect {
     }
 
     static boolean isRedirectToFile(OriginResponse answer) {
-        return describesFile(answer.responses().get(answer.responses().size() - 1));
+        return describesFile(answer.responses().getLast());
     }
 
     static boolean describesFile(ResponseHead response) {

@@ -39,7 +39,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             if (!conditions.getOrDefault("If-None-Match", "").contains(etagSuffix())) {
                 conditions.remove("If-None-Match");
             }
-            conditions.replaceAll((name, value) -> value.replace(etagSuffix(), "\""));
+            conditions.replaceAll((_, value) -> value.replace(etagSuffix(), "\""));
         }
         return conditions;
     }
@@ -55,7 +55,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                 || (!expected.get().startsWith("W/")
                         && (expected.equals(head.header("ETag")) || expected.equals(head.header("Last-Modified"))));
         return exchange.header("Range")
-                .filter(text -> isSameVersion && index.isEmpty() && !exchange.isHead() && head.isWhole())
+                .filter(_ -> isSameVersion && index.isEmpty() && !exchange.isHead() && head.isWhole())
                 .flatMap(text -> ByteRange.parse(text, bytes));
     }
 

@@ -73,7 +73,7 @@ final class OriginWait {
             boolean isPrompt = arrivesWithin(answer, isDown() ? TIMEOUT_IN_OUTAGE : TIMEOUT);
             if (!isPrompt && !isAtLimit) {
                 overdueCount.incrementAndGet();
-                var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
+                var _ = answer.whenComplete((_, _) -> overdueCount.decrementAndGet());
                 if (serveCopyIfAllowed(copy)) {
                     return Optional.empty();
                 }
@@ -90,7 +90,7 @@ final class OriginWait {
             throw OriginException.findIn(e).orElseThrow(() -> e);
         } finally {
             if (!isTaken) {
-                var unused = answer.thenAccept(late -> {
+                var _ = answer.thenAccept(late -> {
                     late.close();
                     copy.withdrawIfOutdated(late);
                 });
@@ -99,7 +99,7 @@ final class OriginWait {
     }
 
     private static boolean arrivesWithin(CompletableFuture<OriginResponse> answer, Duration time) {
-        return answer.handle((response, failure) -> true)
+        return answer.handle((_, _) -> true)
                 .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

@@ -113,7 +113,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         // Some servers send a range with the status 200 and no Content-Range.
         boolean mayBePart = response.exchange().header("Range").isPresent();
         return prepareUpdate(answer, answer.status(), "")
-                .filter(update -> hasEnd && !mayBePart && !response.exchange().isHead())
+                .filter(_ -> hasEnd && !mayBePart && !response.exchange().isHead())
                 .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
                 .orElse(body);
     }

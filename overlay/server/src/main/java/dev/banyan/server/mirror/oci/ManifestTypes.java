@@ -48,7 +48,7 @@ public final class ManifestTypes {
     /** The media type of a document, inferred if it is not stated; empty if the document is neither a manifest nor an index. */
     public static Optional<String> of(JsonNode document) {
         List<String> known = document.has("manifests") ? INDEXES : MANIFESTS;
-        return Optional.of(document.path("mediaType").asText(known.get(0)))
+        return Optional.of(document.path("mediaType").asText(known.getFirst()))
                 .filter(type ->
                         known.contains(type) && document.path("schemaVersion").asInt() == 2);
     }

@@ -29,7 +29,7 @@ public final class Preconditions {
     /** The {@code Range} header, unless {@code If-Range} names other content. */
     public static Optional<String> range(Exchange exchange, String digest) {
         return exchange.header("Range")
-                .filter(any -> exchange.header("If-Range").stream().allMatch(quoted(digest)::equals));
+                .filter(_ -> exchange.header("If-Range").stream().allMatch(quoted(digest)::equals));
     }
 
     private static boolean satisfiesIfMatch(Exchange exchange, Optional<String> digest) {

@@ -186,7 +186,7 @@ public final class PendingImages {
         if (content.from() != FetchedContent.From.STORE) {
             CompletionStage<?> cached = downloads.get().ensureCached(key(blob.image(), blob.digest()));
             Runnable resume = member.postponeDownloads(repository);
-            var unused = cached.whenComplete((done, failure) -> resume.run());
+            var _ = cached.whenComplete((_, _) -> resume.run());
         }
         return content;
     }

@@ -77,7 +77,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         }
         String digest = path.hasDigest()
                 ? path.reference().toLowerCase(Locale.ROOT)
-                : candidates.get(0).digest();
+                : candidates.getFirst().digest();
         for (ServedImage image : candidates) {
             Path file = image.blob(digest).orElse(null);
             if (file != null) {
@@ -251,10 +251,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 0, Math.min(rest.size(), count.map(Integer::parseInt).orElse(rest.size())));
         if (!tags.isEmpty() && tags.size() < rest.size()) {
             exchange.responseHeaders()
-                    .set(
-                            "Link",
-                            "<" + path + "?n=" + tags.size() + "&last=" + tags.get(tags.size() - 1)
-                                    + ">; rel=\"next\"");
+                    .set("Link", "<" + path + "?n=" + tags.size() + "&last=" + tags.getLast() + ">; rel=\"next\"");
         }
         exchange.responseHeaders().set("Content-Type", "application/json");
         exchange.respond(Status.OK, JSON.writeValueAsBytes(Map.of("name", path.name(), "tags", tags)));

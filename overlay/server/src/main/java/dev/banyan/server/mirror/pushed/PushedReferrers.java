@@ -81,7 +81,7 @@ record PushedReferrers(
                 page.add(descriptor);
             }
         }
-        filter.ifPresent(type -> exchange.responseHeaders().set("OCI-Filters-Applied", ARTIFACT_TYPE));
+        filter.ifPresent(_ -> exchange.responseHeaders().set("OCI-Filters-Applied", ARTIFACT_TYPE));
         exchange.responseHeaders().set("Content-Type", ManifestTypes.OCI_INDEX);
         exchange.respond(Status.OK, JSON.writeValueAsBytes(index));
     }

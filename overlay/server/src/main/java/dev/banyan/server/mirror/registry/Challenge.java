@@ -33,7 +33,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
             if (value == null) {
                 challenges.add(new Challenge(name, new LinkedHashMap<>()));
             } else if (!challenges.isEmpty()) {
-                challenges.get(challenges.size() - 1).parameters().put(name, value);
+                challenges.getLast().parameters().put(name, value);
             }
         }
         return challenges;
@@ -43,8 +43,8 @@ record Challenge(String scheme, Map<String, String> parameters) {
     static String withInsufficientScope(String field) {
         List<Challenge> all = parse(List.of(field));
         boolean hasScope = all.size() == 1
-                && all.get(0).scheme().equals("bearer")
-                && all.get(0).parameters().containsKey("scope");
+                && all.getFirst().scheme().equals("bearer")
+                && all.getFirst().parameters().containsKey("scope");
         return hasScope ? field.replaceFirst(",\\s*error=\"?\\w+\"?", "") + ",error=\"insufficient_scope\"" : field;
     }
 

@@ -195,7 +195,7 @@ final class Failover {
         } catch (OriginException e) {
             // Redirect only for blobs: the client verifies their digests even if it skips TLS checks for an insecure
             // mirror.
-            redirect = e.redirectTarget().filter(location -> resource instanceof Blob);
+            redirect = e.redirectTarget().filter(_ -> resource instanceof Blob);
             throw e;
         }
     }

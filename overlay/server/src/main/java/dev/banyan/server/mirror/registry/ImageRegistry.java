@@ -164,7 +164,7 @@ public final class ImageRegistry {
                     : OptionalInt.of(Integer.MAX_VALUE);
             if (distance.isPresent() && !ManifestTypes.isOther(entry)) {
                 byDistance
-                        .computeIfAbsent(distance.getAsInt(), any -> new ArrayList<>())
+                        .computeIfAbsent(distance.getAsInt(), _ -> new ArrayList<>())
                         .add(entry);
             }
         }

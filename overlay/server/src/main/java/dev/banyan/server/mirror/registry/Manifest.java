@@ -55,7 +55,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     @Override
     public boolean serveCached() throws IOException {
         Optional<Tags.Resolution> resolution = tags.lastKnown(pull.registry(), path)
-                .or(() -> Optional.of(new Tags.Resolution(path.reference(), "")).filter(any -> path.hasDigest()));
+                .or(() -> Optional.of(new Tags.Resolution(path.reference(), "")).filter(_ -> path.hasDigest()));
         return resolution.isPresent() && send(resolution.get(), true);
     }
 
@@ -100,7 +100,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         boolean isSpecific = type.startsWith("application/vnd.");
         Tags.Resolution resolution = new Tags.Resolution(digest, type);
         tags.remember(pull.registry(), path, resolution);
-        return Optional.of(resolution).filter(any -> isSpecific);
+        return Optional.of(resolution).filter(_ -> isSpecific);
     }
 
     private RegistryPath byDigest(String digest) {

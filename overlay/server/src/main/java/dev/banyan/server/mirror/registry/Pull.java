@@ -85,7 +85,7 @@ final class Pull {
 
     /** Asks whether the client may read a path, and returns the closed response. */
     OriginResponse check(RegistryPath path) throws IOException {
-        return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), unused -> {});
+        return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), _ -> {});
     }
 
     /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
@@ -121,7 +121,7 @@ final class Pull {
         }
         Optional<CompletableFuture<OptionalLong>> earlier =
                 client.authorizations().find(authorizationKey(path), System.nanoTime());
-        OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), unused -> {}) : OptionalLong.empty();
+        OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), _ -> {}) : OptionalLong.empty();
         FetchedContent content = awaitShared(
                 bytes.isPresent()
                         ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
@@ -137,7 +137,7 @@ final class Pull {
         if (client.authorizations()
                 .find(authorizationKey(path), System.nanoTime())
                 .isEmpty()) {
-            var unused = fetchAndCacheCheck(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
+            var _ = fetchAndCacheCheck(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
         }
     }
 
@@ -152,7 +152,7 @@ final class Pull {
                         content.thenApply(found -> found.bypassReason().isEmpty()
                                         ? OptionalLong.of(found.bytes())
                                         : OptionalLong.empty())
-                                .exceptionally(failure -> OptionalLong.empty()));
+                                .exceptionally(_ -> OptionalLong.empty()));
         return content;
     }
 
@@ -169,7 +169,7 @@ final class Pull {
     }
 
     private FetchedContent awaitShared(CompletableFuture<FetchedContent> request) throws IOException {
-        FetchedContent content = await(request, unused -> {});
+        FetchedContent content = await(request, _ -> {});
         if (content.bypassReason().isPresent()) {
             // Content that bypasses the cache is always read from byte 0. Relay the request instead, which supports
             // ranges.
@@ -189,7 +189,7 @@ final class Pull {
     @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the discarded result
     private <T> T await(CompletableFuture<T> result, Consumer<T> discard) throws IOException {
         long limitNanos = waitLimit
-                .filter(limit -> !exchange.isCommitted())
+                .filter(_ -> !exchange.isCommitted())
                 .map(Duration::toNanos)
                 .orElse(Long.MAX_VALUE);
         IOException abandoned;

@@ -181,7 +181,7 @@ final class RegistryClient {
         // Composed, so that the permit is also released if starting the request throws.
         return CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
-                .whenComplete((result, fault) -> {
+                .whenComplete((_, fault) -> {
                     pending.release();
                     recordOutcome(fault, startNanos);
                 });

@@ -70,7 +70,7 @@ final class RegistryHealth {
             waitNanos = probeStartNanos + SLOW_THRESHOLD.toNanos() - nanoClock.getAsLong();
         }
         if (waitNanos > 0) {
-            pending.handle((response, fault) -> true)
+            pending.handle((_, _) -> true)
                     .completeOnTimeout(false, waitNanos, TimeUnit.NANOSECONDS)
                     .join();
         }

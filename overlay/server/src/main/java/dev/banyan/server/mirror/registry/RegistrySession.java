@@ -66,7 +66,7 @@ final class RegistrySession {
      */
     static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginResponse refusal)
             throws OriginException {
-        RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), host -> Optional.empty());
+        RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), _ -> Optional.empty());
         boolean hasCertificate = Challenge.parse(refusal.headers("WWW-Authenticate")).stream()
                 .filter(challenge -> challenge.scheme().equals("bearer"))
                 .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
@@ -107,7 +107,7 @@ final class RegistrySession {
     private OriginResponse askWithRetries(URI uri, String method) throws OriginException {
         for (int attempt = 1; ; attempt++) {
             OriginResponse answer = origin.sendToUri(uri, options(), method);
-            Optional<Duration> delay = answer.retryAfter().filter(any -> Status.isOutage(answer.status()));
+            Optional<Duration> delay = answer.retryAfter().filter(_ -> Status.isOutage(answer.status()));
             if (delay.isEmpty()) {
                 return answer;
             }

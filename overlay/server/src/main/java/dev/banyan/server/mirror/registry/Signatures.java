@@ -22,6 +22,6 @@ record Signatures(Pull pull, URI uri) implements Resource {
         String manifest = path.substring(PREFIX.length(), kind) + "/manifests/" + path.substring(kind + KIND.length());
         return RegistryPath.parse(manifest)
                 .filter(RegistryPath::hasDigest)
-                .map(valid -> new Signatures(pull, pull.registry().extensionUrl(path.substring(PREFIX.length()))));
+                .map(_ -> new Signatures(pull, pull.registry().extensionUrl(path.substring(PREFIX.length()))));
     }
 }

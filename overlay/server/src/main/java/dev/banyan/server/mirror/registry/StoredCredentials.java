@@ -121,7 +121,7 @@ public final class StoredCredentials {
     private static Optional<String> header(JsonNode login) {
         String encoded = login.path("auth").asText().strip();
         return basic(IDENTITY_TOKEN_USER, login.path("identitytoken").asText())
-                .or(() -> Optional.of("Basic " + encoded).filter(any -> encoded.matches("[\\w+/=-]+")))
+                .or(() -> Optional.of("Basic " + encoded).filter(_ -> encoded.matches("[\\w+/=-]+")))
                 .or(() -> basic(
                         login.path("username").asText(), login.path("password").asText()));
     }
@@ -169,7 +169,7 @@ public final class StoredCredentials {
                 .filter(Path::isAbsolute)
                 .toList();
         return Optional.of(program)
-                .filter(any -> name.matches("[\\w.-]+"))
+                .filter(_ -> name.matches("[\\w.-]+"))
                 .flatMap(valid -> Programs.find(valid, directories))
                 .orElseThrow(() -> new IOException(program + " is not on the PATH"));
     }

@@ -105,7 +105,7 @@ public final class ClientSetup {
                     "");
             return;
         }
-        Optional<Path> ca = caFile.filter(file -> plan.registry().usesTls()).map(Path::toAbsolutePath);
+        Optional<Path> ca = caFile.filter(_ -> plan.registry().usesTls()).map(Path::toAbsolutePath);
         List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream())
                 .distinct()
                 .toList();

@@ -55,7 +55,7 @@ record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayer
         }
         boolean discardsLayers = parts.stream()
                 .flatMap(part -> part.findValues("discard_unpacked_layers").stream())
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(JsonNode::asBoolean)
                 .isPresent();
         return new ContainerdConfig(hasCri, configPath, discardsLayers);

@@ -69,7 +69,7 @@ public final class ContainerdSetup {
             HostsPlan plan = HostsPlan.of(directory, registry, port);
             plan.sharingWarnings(settings).forEach(warnings);
             if (!plan.hasMirror()) {
-                writeEntry(plan, caFile.filter(file -> registry.usesTls()));
+                writeEntry(plan, caFile.filter(_ -> registry.usesTls()));
                 return Optional.of(plan.target().path());
             }
             changes.accept("kept " + plan.source().file() + ", which names the mirror already");

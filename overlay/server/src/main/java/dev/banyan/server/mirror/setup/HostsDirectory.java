@@ -49,7 +49,7 @@ record HostsDirectory(Path root) {
                 original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));
         return own.isPresent()
                 ? own.get()
-                : HostsFolder.read(candidates(registry).get(0));
+                : HostsFolder.read(candidates(registry).getFirst());
     }
 
     /**

@@ -76,7 +76,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     }
 
     private HostsFile.Route firstRoute() {
-        return configured.routes(registry).get(0);
+        return configured.routes(registry).getFirst();
     }
 
     private String advice() {
@@ -111,7 +111,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
         if (!HostsEntry.isPresentIn(text) && configured.text().isEmpty()) {
             // Earlier releases generated other routes.
-            return all.get(all.size() - 1).tls().paths().containsAll(tls().paths());
+            return all.getLast().tls().paths().containsAll(tls().paths());
         }
         List<HostsFile.Route> routes = all.subList(1, all.size());
         Path copy = target.path().resolve(HostsFolder.CA_COPY);

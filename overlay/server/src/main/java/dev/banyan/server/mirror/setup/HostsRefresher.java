@@ -30,7 +30,7 @@ public final class HostsRefresher implements AutoCloseable {
     /** Starts the periodic updates, if a hosts directory is configured. */
     public void start(MirrorSettings settings, Optional<Path> caFile) {
         settings.hostsDirectory().ifPresent(root -> {
-            var unused = timer.scheduleWithFixedDelay(
+            var _ = timer.scheduleWithFixedDelay(
                     () -> refresh(root, settings, caFile), 0, PERIOD_SECONDS, TimeUnit.SECONDS);
         });
     }

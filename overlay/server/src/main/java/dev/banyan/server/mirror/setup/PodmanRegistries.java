@@ -139,8 +139,6 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         boolean isUsable = !files.contains(usual)
                 && replaced.stream().allMatch(entry -> entry.file().compareTo(usual) < 0);
         // An underscore sorts after the dot.
-        return isUsable
-                ? usual
-                : Path.of(files.get(files.size() - 1).toString().replaceFirst("\\.conf$", "_mirror.conf"));
+        return isUsable ? usual : Path.of(files.getLast().toString().replaceFirst("\\.conf$", "_mirror.conf"));
     }
 }

@@ -20,7 +20,7 @@ public record RegistryCertificates(Path root, Collection<Registry> registries) i
         return settings.hostsDirectory()
                 .<TlsFiles.Source>map(root -> new RegistryCertificates(
                         root, settings.containerdPorts().keySet()))
-                .orElse(server -> TlsFiles.NONE);
+                .orElse(_ -> TlsFiles.NONE);
     }
 
     @Override

@@ -163,14 +163,16 @@ public final class RuntimeSurvey {
         } catch (IOException e) {
             advice += " after resolving this: " + ContainerdSetup.describeFailure(e);
         }
-        if (portsOf(registry, port).noneMatch(own -> routes.get(0).leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
+        if (portsOf(registry, port)
+                .noneMatch(own -> routes.getFirst().leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
             add(
                     bypass,
                     "containerd bypasses the mirror for " + registry.name() + ": " + folder.file()
                             + (folder.text().isEmpty()
                                     ? " does not exist"
                                     : " leads to "
-                                            + HttpUrl.redact(routes.get(0).url()) + " first, not to 127.0.0.1:" + port)
+                                            + HttpUrl.redact(routes.getFirst().url()) + " first, not to 127.0.0.1:"
+                                            + port)
                             + advice);
             return;
         }

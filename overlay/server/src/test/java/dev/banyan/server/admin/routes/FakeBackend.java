@@ -391,7 +391,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
         requireTopic(topic);
         calls.add("subscribe " + topic + " " + options.basic());
-        return deliveries.mapMaterializedValue(unused -> new Subscription() {
+        return deliveries.mapMaterializedValue(_ -> new Subscription() {
             @Override
             public CompletionStage<Done> ended() {
                 return subscriptionEnded;

@@ -133,7 +133,7 @@ class RevokeTest {
         publisher.awaitSubscribers(2, SOON).toCompletableFuture().join();
         AtomicLong published = new AtomicLong();
         ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
-        var unused = ticks.scheduleAtFixedRate(
+        var _ = ticks.scheduleAtFixedRate(
                 () -> publisher.publish(published.getAndIncrement()), 0, 20, TimeUnit.MILLISECONDS);
         byte[] content = new byte[6_000_000];
         new Random(1).nextBytes(content);

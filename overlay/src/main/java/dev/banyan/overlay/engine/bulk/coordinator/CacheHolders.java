@@ -23,7 +23,7 @@ final class CacheHolders {
     private final Map<String, Map<Site, NodeId>> holders = new LinkedHashMap<>();
 
     void add(String key, Site site, NodeId member) {
-        Map<Site, NodeId> bySite = holders.computeIfAbsent(key, absent -> new TreeMap<>());
+        Map<Site, NodeId> bySite = holders.computeIfAbsent(key, _ -> new TreeMap<>());
         if (bySite.size() < SITES_MAX) {
             bySite.putIfAbsent(site, member);
         }

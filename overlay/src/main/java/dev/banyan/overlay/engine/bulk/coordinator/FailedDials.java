@@ -41,7 +41,7 @@ final class FailedDials {
         if (PairReachability.isHiddenByNat(member, peer)) {
             return false;
         }
-        Map<NodeId, Long> expiryByPeer = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
+        Map<NodeId, Long> expiryByPeer = failures.computeIfAbsent(member.id(), _ -> new LinkedHashMap<>());
         boolean wasKnown = expiryByPeer.remove(peer.id()) != null;
         if (!reachable) {
             boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;

@@ -198,7 +198,7 @@ final class FetchLeases {
             // call of update() joins it again and retries.
             lifecycle.leaveDownload(offer);
         }
-        return wants.computeIfAbsent(OriginFetch.requireKey(key), absent -> new LocalDemand(nowNanos));
+        return wants.computeIfAbsent(OriginFetch.requireKey(key), _ -> new LocalDemand(nowNanos));
     }
 
     void preload(String key, long nowNanos) {

@@ -90,7 +90,7 @@ final class JoiningMembers {
      */
     boolean awaitsMissingMembers(TransferId id, Set<NodeId> attached, long nowNanos) {
         if (attached.size() == 1 && groupMembers.size() > 1) {
-            return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + timeoutNanos);
+            return nowNanos < aloneUntilNanos.computeIfAbsent(id, _ -> nowNanos + timeoutNanos);
         }
         aloneUntilNanos.remove(id);
         boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(attached);

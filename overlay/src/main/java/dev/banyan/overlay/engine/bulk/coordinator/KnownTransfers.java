@@ -219,7 +219,7 @@ final class KnownTransfers {
         header.kind().cacheKey().ifPresent(key -> {
             downloads.put(id, transfer);
             markOffered(key);
-            byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(transfer);
+            byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(transfer);
         });
         return transfer;
     }
@@ -249,7 +249,7 @@ final class KnownTransfers {
         }
         TransferRecord download = downloads.remove(message.id());
         if (download != null) {
-            byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (key, known) -> {
+            byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (_, known) -> {
                 known.remove(download);
                 return known.isEmpty() ? null : known;
             });

@@ -74,7 +74,7 @@ final class LeaveAcknowledgements {
                 return false;
             }
             leave.waiters().removeIf(waiting -> {
-                List<ResultEntry> toOne = answers.computeIfAbsent(waiting, to -> new ArrayList<>());
+                List<ResultEntry> toOne = answers.computeIfAbsent(waiting, _ -> new ArrayList<>());
                 return toOne.size() < atMost && toOne.add(leftEntryOf(member));
             });
             return leave.waiters().isEmpty();

@@ -90,7 +90,7 @@ final class MemberTracker {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             work.enqueue(() -> {
-                all.computeIfPresent(ownEntry.id(), (node, known) -> known.withSite(site));
+                all.computeIfPresent(ownEntry.id(), (_, known) -> known.withSite(site));
                 propagateRosterChange(all);
             });
         }

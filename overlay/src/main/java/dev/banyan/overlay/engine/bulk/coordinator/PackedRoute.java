@@ -53,7 +53,7 @@ public record PackedRoute(
     /** Packs a route, and adds its peers to {@code indices}, the peers of the message so far. */
     static PackedRoute of(Route route, Map<Routing.Peer, Integer> indices) {
         Function<List<Routing.Peer>, List<Integer>> pack = peers -> peers.stream()
-                .map(peer -> indices.computeIfAbsent(peer, absent -> indices.size()))
+                .map(peer -> indices.computeIfAbsent(peer, _ -> indices.size()))
                 .toList();
         return new PackedRoute(
                 route.node(),

@@ -28,7 +28,7 @@ final class PlanParts {
      *     number of seats or stripes
      */
     boolean add(int first, int seatCount, List<StripePlan.Seat> part) {
-        int partStripes = part.get(0).parents().size();
+        int partStripes = part.getFirst().parents().size();
         if (seatCount != seats.length || seats[first] != null || (stripes != 0 && stripes != partStripes)) {
             return false;
         }

@@ -193,7 +193,7 @@ final class Planning {
             return Optional.of("it has " + count + " members, but a part lists "
                     + message.seats().size() + " starting at index " + message.first());
         }
-        int stripes = message.seats().get(0).parents().size();
+        int stripes = message.seats().getFirst().parents().size();
         if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
             return Optional.of("it has " + stripes + " stripes; the valid range is 1.." + StripeSet.COUNT_MAX);
         }
@@ -226,7 +226,7 @@ final class Planning {
     private void follow(TransferRecord transfer, StripePlan plan, long nowNanos) {
         transfer.plan = plan;
         transfer.routes.clear();
-        transfer.unsentPlanSeats.replaceAll((peer, first) -> 0);
+        transfer.unsentPlanSeats.replaceAll((_, _) -> 0);
         upstreams.follow(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
     }
 }

@@ -178,7 +178,7 @@ final class RouteDistribution {
             } else {
                 group.childTowards(route.node())
                         .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
-                        .ifPresent(child -> byChild.computeIfAbsent(child, absent -> new ArrayList<>())
+                        .ifPresent(child -> byChild.computeIfAbsent(child, _ -> new ArrayList<>())
                                 .add(route));
             }
         }

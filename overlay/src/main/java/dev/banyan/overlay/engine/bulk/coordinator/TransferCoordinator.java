@@ -158,7 +158,7 @@ public final class TransferCoordinator {
                             redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
             if (closing != BulkLinkCloseReason.UNREACHABLE) {
                 transfer.linkTimeout.linkClosed(peer);
-                transfer.openLinks.computeIfPresent(peer, (node, count) -> count > 1 ? count - 1 : null);
+                transfer.openLinks.computeIfPresent(peer, (_, count) -> count > 1 ? count - 1 : null);
             }
             switch (closing) {
                 case ORDERLY -> {}

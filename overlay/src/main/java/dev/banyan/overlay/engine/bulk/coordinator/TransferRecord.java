@@ -365,8 +365,7 @@ final class TransferRecord {
             inlinePeers.remove(peer);
             redial(peer).ifPresent(Redial::resume);
         }
-        AnnouncingNeighbour neighbour =
-                announcingNeighbours.computeIfAbsent(peer, node -> new AnnouncingNeighbour(role));
+        AnnouncingNeighbour neighbour = announcingNeighbours.computeIfAbsent(peer, _ -> new AnnouncingNeighbour(role));
         neighbour.sourceBelow = message.sourceBelow();
         neighbour.complete = message.complete();
     }
@@ -502,7 +501,7 @@ final class TransferRecord {
         if (!shouldDial(peer)) {
             return;
         }
-        Redial redial = redials.computeIfAbsent(peer, node -> new Redial());
+        Redial redial = redials.computeIfAbsent(peer, _ -> new Redial());
         if (redial.isDue(nowNanos)) {
             redial.dialStarted();
             dialler.run();

@@ -225,7 +225,7 @@ final class Upstreams {
      */
     private void addPlannedPeer(TransferRecord transfer, Routing routing, NodeId node) {
         routing.peer(node)
-                .filter(peer -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
+                .filter(_ -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
                 .ifPresent(peer -> transfer.plannedPeers.put(node, peer.dataAddress()));
     }
 }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /** A callback that runs on the disk pool before received content is committed, that is, given its final path. It may block. */
 @FunctionalInterface
 public interface CommitListener {
-    CommitListener NONE = (target, current, alreadyStored) -> {};
+    CommitListener NONE = (_, _, _) -> {};
 
     /**
      * Called just before the commit, which may still fail or be interrupted by a crash.

@@ -242,7 +242,7 @@ final class ResumeFile {
         return ByteBuffer.allocate(ResumeLayout.IDENTITY_BYTES)
                 .put(MAGIC)
                 .putInt(layout.version())
-                .put(keyDigests.get(0))
+                .put(keyDigests.getFirst())
                 .putInt(header.chunkBytes())
                 .array();
     }

@@ -252,7 +252,7 @@ public final class SourceFile implements SourceContent {
     /** Closes the file; running reads fail. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        try (Closeable unused = Objects.<Closeable>requireNonNullElse(replacementHandle, channel)) {
+        try (var _ = Objects.<Closeable>requireNonNullElse(replacementHandle, channel)) {
             reader.close();
         } catch (IOException e) {
             throw StoreException.of("close", path, e);

@@ -101,7 +101,7 @@ final class BaseSpans {
                 return;
             }
             blocks.addBaseBlock(block);
-            Span last = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+            Span last = spans.isEmpty() ? null : spans.getLast();
             if (last != null && last.endBit() == block.startBit() && last.endBit() - last.startBit() < spanBits) {
                 spans.set(
                         spans.size() - 1,

@@ -100,7 +100,7 @@ final class CopyFinder {
             int count = (int) Math.min(size, to - start);
             content.read(start, sample, 0, count);
             origin = start;
-            find(sample, count, (insertFrom, at, length, position, displacementChange) -> copiedBytes[0] += length);
+            find(sample, count, (_, _, length, _, _) -> copiedBytes[0] += length);
             sampledBytes += count;
             missCount = 0;
         }

@@ -39,7 +39,7 @@ final class UnchangedMembers {
     boolean scanBase(GzipScanner scanner) throws IOException {
         int count = 0;
         for (long at = scanner.findMember(0); at >= 0 && count < MEMBERS_MAX; at = scanner.findMember(at + 1)) {
-            List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), hash -> new ArrayList<>(1));
+            List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), _ -> new ArrayList<>(1));
             if (starts.size() < MEMBERS_PER_HASH_MAX) {
                 starts.add(at);
                 count++;

@@ -81,7 +81,7 @@ final class Detours {
         this.source = source;
         this.reachability = reachability;
         this.previous = previous;
-        this.stripes = seats.get(0).parents().size();
+        this.stripes = seats.getFirst().parents().size();
         seats.forEach(this::add);
     }
 
@@ -123,7 +123,7 @@ final class Detours {
             for (int parent : vertex.parents) {
                 if (parent != StripePlan.NO_PARENT
                         && reachability.mustParentDial(vertices.get(parent).node(), vertex.node())) {
-                    dials.computeIfAbsent(parent, absent -> new TreeSet<>()).add(vertex.index);
+                    dials.computeIfAbsent(parent, _ -> new TreeSet<>()).add(vertex.index);
                 }
             }
         }
@@ -230,17 +230,17 @@ final class Detours {
         }
         Optional<NodeId> former = formerParent(vertex.node(), stripe).filter(candidates::contains);
         if (former.isPresent() || followsTree) {
-            return former.or(() -> Optional.of(candidates.get(0)));
+            return former.or(() -> Optional.of(candidates.getFirst()));
         }
         for (NodeId node : candidates) {
             Vertex candidate = byNode.get(node);
             if (candidate != null && candidate.reachesSource) {
                 boolean hasRoom = candidate.detourChildren.size() < CHILDREN_PER_RELAY
                         || candidate.detourChildren.contains(vertex.index);
-                return Optional.of(hasRoom ? node : candidates.get(0));
+                return Optional.of(hasRoom ? node : candidates.getFirst());
             }
         }
-        return Optional.of(candidates.get(candidates.size() - 1));
+        return Optional.of(candidates.getLast());
     }
 
     /**

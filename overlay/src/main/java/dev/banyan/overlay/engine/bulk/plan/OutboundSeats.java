@@ -61,7 +61,7 @@ final class OutboundSeats {
         List<RosterMember> recipients = roster.values().stream()
                 .filter(member -> isOutboundRecipient(member.id()))
                 .toList();
-        int stripes = planned.get(0).parents().size();
+        int stripes = planned.getFirst().parents().size();
         SortedMap<NodeId, Integer> relays = relays(planned, roster, weak);
         soleRelays = assignSoleRelays(recipients, relays.keySet());
 
@@ -133,7 +133,7 @@ final class OutboundSeats {
         if (relay.isPresent()
                 && room.containsKey(relay.get())
                 && assigned.putIfAbsent(recipient, relay.get()) == null) {
-            room.computeIfPresent(relay.get(), (node, free) -> free > 1 ? free - 1 : null);
+            room.computeIfPresent(relay.get(), (_, free) -> free > 1 ? free - 1 : null);
         }
     }
 

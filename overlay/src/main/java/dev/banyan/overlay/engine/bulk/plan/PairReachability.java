@@ -168,8 +168,8 @@ public final class PairReachability {
         List<NodeId> up = ancestors(from);
         List<NodeId> down = ancestors(to);
         while (up.size() > 1 && down.size() > 1 && up.get(up.size() - 2).equals(down.get(down.size() - 2))) {
-            up.remove(up.size() - 1);
-            down.remove(down.size() - 1);
+            up.removeLast();
+            down.removeLast();
         }
         Collections.reverse(down);
         Set<NodeId> path = new LinkedHashSet<>(up);

@@ -71,7 +71,7 @@ public final class PlanJob implements Runnable {
         Predicate<NodeId> recipients = isRecipient;
         if (recipients != null) {
             routes = RosterOrder.depthFirst(roster).stream()
-                    .map(member -> Route.of(made, member, recipients.test(member.id()), gone -> false))
+                    .map(member -> Route.of(made, member, recipients.test(member.id()), _ -> false))
                     .toList();
         }
     }

@@ -36,9 +36,9 @@ final class PullPeers {
         this.plan = plan;
         for (int index = 0; index < plan.seats().size(); index++) {
             StripePlan.Seat seat = plan.seats().get(index);
-            if (seat.parents().get(0) != StripePlan.NO_PARENT) {
+            if (seat.parents().getFirst() != StripePlan.NO_PARENT) {
                 (seat.node().isDialable() ? rings : outbound)
-                        .computeIfAbsent(seat.siteOrNone(), site -> new ArrayList<>())
+                        .computeIfAbsent(seat.siteOrNone(), _ -> new ArrayList<>())
                         .add(index);
             }
         }

@@ -25,7 +25,7 @@ final class RosterOrder {
         for (RosterMember member : roster.values()) {
             NodeId parent = member.parent().orElse(null);
             if (parent != null && known.contains(parent)) {
-                children.computeIfAbsent(parent, absent -> new ArrayList<>()).add(member);
+                children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(member);
             } else {
                 tops.add(member);
             }

@@ -145,7 +145,7 @@ final class SitePlanner {
         void collectParents(int stripe, @Nullable NodeId upstream, Map<NodeId, List<@Nullable NodeId>> parents) {
             for (NodeId member : memberTrees.keys()) {
                 NodeId parent = memberTrees.parent(member, stripe);
-                parents.computeIfAbsent(member, absent -> new ArrayList<>()).add(parent == null ? upstream : parent);
+                parents.computeIfAbsent(member, _ -> new ArrayList<>()).add(parent == null ? upstream : parent);
             }
             parts.forEach((key, part) -> {
                 String parent = partTrees.parent(key, stripe);
@@ -183,7 +183,7 @@ final class SitePlanner {
         blockOfMember.keySet().retainAll(roster.keySet());
         bySite(roster).forEach((site, members) -> {
             if (isBranch(members)) {
-                addBranch(branches.computeIfAbsent(site, absent -> new Unit("")), members, weak);
+                addBranch(branches.computeIfAbsent(site, _ -> new Unit("")), members, weak);
             } else {
                 addSite(site, members, weak, spokes.contains(site));
             }
@@ -256,7 +256,7 @@ final class SitePlanner {
                                     .min(Comparator.comparingInt(site::distanceTo)
                                             .thenComparingInt(home::distanceTo))
                                     .orElse(home));
-            sites.computeIfAbsent(host, absent -> new ArrayList<>()).add(member);
+            sites.computeIfAbsent(host, _ -> new ArrayList<>()).add(member);
         }
         return sites;
     }

@@ -48,7 +48,7 @@ public final class StripePlan {
         this.version = version;
         this.seats = List.copyOf(seats);
         this.indices = new LinkedHashMap<>(2 * seats.size());
-        int stripes = seats.isEmpty() ? 0 : seats.get(0).parents().size();
+        int stripes = seats.isEmpty() ? 0 : seats.getFirst().parents().size();
         if (stripes == 0) {
             throw new IllegalArgumentException("a plan must have members and stripes");
         }
@@ -70,7 +70,7 @@ public final class StripePlan {
     }
 
     int stripeCount() {
-        return seats.get(0).parents().size();
+        return seats.getFirst().parents().size();
     }
 
     /**

@@ -433,7 +433,7 @@ public final class StripePlanner {
             }
         }
         List<List<Integer>> parents = new ArrayList<>();
-        nodes.forEach(node -> parents.add(new ArrayList<>()));
+        nodes.forEach(_ -> parents.add(new ArrayList<>()));
         for (int stripe = 0; stripe < stripes; stripe++) {
             TreeMap<Integer, Integer> children = new TreeMap<>();
             for (Map.Entry<Integer, Integer> member : seatOfIndex.entrySet()) {

@@ -106,7 +106,7 @@ final class StripeTrees<T> {
         List<List<Vertex>> unplaced = new ArrayList<>();
         for (int stripe = 0; stripe < stripes; stripe++) {
             List<Vertex> stripeExports = exported.get(stripe).stream()
-                    .map(target -> exports.computeIfAbsent(target, absent -> new Vertex(null)))
+                    .map(target -> exports.computeIfAbsent(target, _ -> new Vertex(null)))
                     .toList();
             attached.add(new ArrayList<>());
             unplaced.add(buildTree(stripe, stripeExports, attached.get(stripe)));
@@ -338,7 +338,7 @@ final class StripeTrees<T> {
 
         for (Vertex vertex : unplaced) {
             Vertex parent = formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, childrenMax)
-                    .orElse(attached.get(0));
+                    .orElse(attached.getFirst());
             setParent(vertex, parent, stripe);
             if (vertex.relays) {
                 relayVertices.add(vertex);
@@ -368,7 +368,7 @@ final class StripeTrees<T> {
             Vertex vertex = outbound.get(i);
             for (int stripe = 0; stripe < stripes; stripe++) {
                 Optional<Vertex> parent = i < whole && stripe > 0
-                        ? Optional.ofNullable(vertex.parents.get(0))
+                        ? Optional.ofNullable(vertex.parents.getFirst())
                         : formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, fairLoad);
                 setParent(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
             }

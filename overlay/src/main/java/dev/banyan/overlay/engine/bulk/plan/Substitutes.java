@@ -47,8 +47,8 @@ final class Substitutes {
             for (int parent : seats.get(seat).parents()) {
                 List<Integer> known = parent == StripePlan.NO_PARENT
                         ? null
-                        : children.computeIfAbsent(parent, absent -> new ArrayList<>());
-                if (known != null && (known.isEmpty() || known.get(known.size() - 1) != seat)) {
+                        : children.computeIfAbsent(parent, _ -> new ArrayList<>());
+                if (known != null && (known.isEmpty() || known.getLast() != seat)) {
                     known.add(seat);
                 }
             }
@@ -175,8 +175,8 @@ final class Substitutes {
     Optional<NodeId> upstreamForNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
         int first = newcomer.name().hashCode() + stripe;
         Optional<NodeId> usual = firstNotLost(
-                newcomerUpstreams.computeIfAbsent(site, absent -> newcomerUpstreams(site, node -> false)), first, lost);
-        return usual.isPresent() || seats.get(0).site().isEmpty()
+                newcomerUpstreams.computeIfAbsent(site, _ -> newcomerUpstreams(site, _ -> false)), first, lost);
+        return usual.isPresent() || seats.getFirst().site().isEmpty()
                 ? usual
                 : firstNotLost(newcomerUpstreams(site, lost), first, lost);
     }
@@ -196,7 +196,7 @@ final class Substitutes {
                 .map(seat -> site.distanceTo(site(seat)))
                 .min()
                 .orElse(0);
-        boolean isChain = seats.get(0).parents().size() == 1;
+        boolean isChain = seats.getFirst().parents().size() == 1;
         List<NodeId> receivers = new ArrayList<>();
         List<NodeId> relays = new ArrayList<>();
         List<NodeId> sources = new ArrayList<>();

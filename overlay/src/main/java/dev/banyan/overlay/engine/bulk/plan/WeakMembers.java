@@ -69,7 +69,7 @@ final class WeakMembers {
         }
         Map<Site, SortedMap<NodeId, RosterMember>> sites = new LinkedHashMap<>();
         roster.forEach((node, member) ->
-                sites.computeIfAbsent(member.site(), absent -> new TreeMap<>()).put(node, member));
+                sites.computeIfAbsent(member.site(), _ -> new TreeMap<>()).put(node, member));
         NavigableSet<NodeId> weak = new TreeSet<>();
         sites.values().forEach(members -> weak.addAll(findInSite(members)));
         return weak;

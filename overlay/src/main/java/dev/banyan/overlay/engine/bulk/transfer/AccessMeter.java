@@ -77,7 +77,7 @@ final class AccessMeter {
             link.uplinkKeptUp = false;
         }
         boolean upFull = full && !peers.isEmpty();
-        Optional<NodeId> onlyTo = upFull && peers.size() == 1 ? Optional.of(peers.get(0)) : Optional.empty();
+        Optional<NodeId> onlyTo = upFull && peers.size() == 1 ? Optional.of(peers.getFirst()) : Optional.empty();
         state.emit(new TransferEffect.Measured(
                 new AccessRate(bitsPerSecond(receivedBytes), bitsPerSecond(sentBytes), upFull, onlyTo)));
     }

@@ -208,7 +208,7 @@ final class Repairs {
                                         state.settings.requestTimeout().toNanos()),
                                 timeoutDoublings));
         state.counters.requestedChunks++;
-        requests.computeIfAbsent(link.number, number -> new ArrayList<>()).add(index);
+        requests.computeIfAbsent(link.number, _ -> new ArrayList<>()).add(index);
         return true;
     }
 

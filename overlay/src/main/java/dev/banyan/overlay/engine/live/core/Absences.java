@@ -297,7 +297,7 @@ final class Absences {
         // link because its link to a newer parent has closed.
         if (!child.hasReported
                 || (!report.memberRecords().isEmpty()
-                        && report.memberRecords().get(0).node().equals(child.peer))) {
+                        && report.memberRecords().getFirst().node().equals(child.peer))) {
             child.hasReported = true;
             sendCoverage(child);
             sendLatestLoss(child);

@@ -267,7 +267,7 @@ final class Interests {
         boolean changed = wanted ? child.requestedTopics.add(topic.name) : child.requestedTopics.remove(topic.name);
         if (changed) {
             updatesByLink
-                    .computeIfAbsent(child.number, n -> new ArrayList<>())
+                    .computeIfAbsent(child.number, _ -> new ArrayList<>())
                     .add(new TopicInterest(topic.name, wanted));
         }
     }

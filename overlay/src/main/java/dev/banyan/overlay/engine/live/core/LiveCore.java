@@ -286,7 +286,7 @@ public final class LiveCore {
     /** Subscribes to a topic, or to a wildcard pattern given by its {@link TopicFilter#key}. */
     public List<LiveEffect> subscribed(
             long nowNanos, long subscription, String topic, StartAt start, SlowPolicy policy) {
-        return subscribed(nowNanos, subscription, topic, start, policy, stream -> false);
+        return subscribed(nowNanos, subscription, topic, start, policy, _ -> false);
     }
 
     /**

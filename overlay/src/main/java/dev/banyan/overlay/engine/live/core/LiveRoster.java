@@ -71,7 +71,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
      * @param excludedFrom the streams whose low watermarks had excluded the child's subtree
      */
     void childLinkClosed(NodeId child, boolean gone, SortedSet<StreamId> excludedFrom) {
-        Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
+        Optional<LiveMembershipRecord> known = memberRecord(child).filter(_ -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;
         }

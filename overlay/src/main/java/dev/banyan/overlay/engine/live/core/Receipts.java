@@ -81,7 +81,7 @@ final class Receipts {
             state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
             return;
         }
-        Deque<PendingReceipt> queue = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
+        Deque<PendingReceipt> queue = waiting.computeIfAbsent(id, _ -> new ArrayDeque<>());
         if (queue.size() >= state.settings.receiptLimit()) {
             state.reportLimitReached("acknowledgement of message " + number + " of " + id, "receipt-limit");
         } else {

@@ -107,9 +107,7 @@ final class Refusals {
         Set<Refusal> found = new LinkedHashSet<>();
         for (PeerLink link : state.links.values()) {
             if (link.isChild() && !(link.refusals.isEmpty() && link.refusedTopics.isEmpty())) {
-                refusalsBelow(link, anyTopic)
-                        .takeWhile(refusal -> found.size() < max)
-                        .forEach(found::add);
+                refusalsBelow(link, anyTopic).takeWhile(_ -> found.size() < max).forEach(found::add);
             }
         }
         return found;

@@ -56,7 +56,7 @@ final class StaleCounts {
 
     void reported(PeerLink child, List<LiveMembershipRecord> memberRecords) {
         if (!memberRecords.isEmpty()) {
-            byLink.computeIfAbsent(child.number, link -> new Claims(child)).update(memberRecords);
+            byLink.computeIfAbsent(child.number, _ -> new Claims(child)).update(memberRecords);
         }
     }
 
@@ -162,7 +162,7 @@ final class StaleCounts {
     private void withdraw(Claim claim) {
         clearStaleness(claim);
         changedNames.add(claim.member().name());
-        byName.computeIfPresent(claim.member().name(), (name, claims) -> {
+        byName.computeIfPresent(claim.member().name(), (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;
         });
@@ -211,7 +211,7 @@ final class StaleCounts {
         @Override
         protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
             if (before == null) {
-                byName.computeIfAbsent(now.node().name(), name -> new ArrayList<>(1))
+                byName.computeIfAbsent(now.node().name(), _ -> new ArrayList<>(1))
                         .add(claim(now));
                 changedNames.add(now.node().name());
             }

@@ -24,7 +24,7 @@ final class SubscriptionState extends Outlet {
     boolean ready;
 
     /** Selects the streams that the application rejects. They are delivered, but acknowledgements omit this member. */
-    Predicate<StreamId> refuses = stream -> false;
+    Predicate<StreamId> refuses = _ -> false;
 
     /** For each stream, the latest gap that has not been reported yet. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();

@@ -39,7 +39,7 @@ final class Timeline {
     boolean dated;
 
     long lastNumber() {
-        return points.isEmpty() ? 0 : points.get(points.size() - 1).number;
+        return points.isEmpty() ? 0 : points.getLast().number;
     }
 
     void recordPublishedBy(long number, long nowNanos) {
@@ -47,7 +47,7 @@ final class Timeline {
             return;
         }
         if (nowNanos < coalesceUntilNanos) {
-            Point newest = points.get(points.size() - 1);
+            Point newest = points.getLast();
             newest.number = number;
             newest.nanos = nowNanos;
         } else {

@@ -71,7 +71,7 @@ final class DepartureDetector {
         if (!isRoot) {
             return;
         }
-        members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
+        members.computeIfAbsent(member.name(), _ -> new TreeSet<>()).add(member.incarnation());
         boolean returned = missingSinceNanos.remove(member.name()) != null;
         if (returned && (nowNanos < newRootUntilNanos || missingSinceNanos.size() >= LARGE_GROUP_MEMBERS)) {
             growingUntilNanos = nowNanos + timeoutNanos();

@@ -35,7 +35,7 @@ final class Floors {
                 : new Entry(
                         entry.owner(), entry.table(), entry.life(), entry.number(), 0, PLACEHOLDER_VALUE, entry.seal());
         remove(entry);
-        Map<Key, Entry> tables = owners.computeIfAbsent(normalizedOwnerOf(entry), owner -> new LinkedHashMap<>());
+        Map<Key, Entry> tables = owners.computeIfAbsent(normalizedOwnerOf(entry), _ -> new LinkedHashMap<>());
         tables.put(entry.key(), floor);
         count++;
         if (tables.size() > PER_OWNER_MAX) {

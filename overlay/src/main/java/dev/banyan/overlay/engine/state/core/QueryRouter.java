@@ -133,7 +133,7 @@ public final class QueryRouter {
         if (ended.contains(id)) {
             return null;
         }
-        SeenQuery known = seen.computeIfAbsent(id, missing -> new SeenQuery(endNanos));
+        SeenQuery known = seen.computeIfAbsent(id, _ -> new SeenQuery(endNanos));
         if (seen.size() > SEEN_MAX) {
             long oldest = seen.keySet().iterator().next();
             seen.remove(oldest);

@@ -187,7 +187,7 @@ final class Replica {
     boolean distrust(long nowNanos, Set<Author> authors) {
         List<Entry> invalid = new ArrayList<>();
         Consumer<Entry> collect =
-                entry -> entry.author().filter(authors::contains).ifPresent(author -> invalid.add(entry));
+                entry -> entry.author().filter(authors::contains).ifPresent(_ -> invalid.add(entry));
         entries.forEach(collect);
         invalid.forEach(entry -> forget(nowNanos, entry));
         discarded.forEach(collect);

@@ -123,12 +123,12 @@ public final class CacheSpace implements StorageArea {
                     "its " + bytes + " bytes exceed the cache limit of " + bytesMax + " bytes (banyan.origin.limit)");
         }
         if (key.startsWith(CacheKeys.PUSHED_PREFIX)) {
-            pushedKeys.keySet().removeIf(any -> pushedKeys.size() >= PUSHED_KEYS_MAX);
+            pushedKeys.keySet().removeIf(_ -> pushedKeys.size() >= PUSHED_KEYS_MAX);
             pushedKeys.put(CacheKeys.withoutImage(key), key);
         }
         Optional<String> refusal = reserveWithinLimit(ContentCache.entryNameOf(store.path(key)), bytes)
                 .or(() -> claim(key, name, bytes));
-        refusal.ifPresent(reason -> release(key));
+        refusal.ifPresent(_ -> release(key));
         return refusal;
     }
 
@@ -239,7 +239,7 @@ public final class CacheSpace implements StorageArea {
     private boolean evict(Path file) {
         Optional<CacheLabels.Label> label = CacheLabels.read(file);
         boolean isGone = !isExemptFromEviction(file) && store.remove(file);
-        label.filter(known -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
+        label.filter(_ -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
         return isGone;
     }
 
@@ -260,8 +260,8 @@ public final class CacheSpace implements StorageArea {
                 StorageKind.CACHE,
                 "",
                 paths,
-                files.get(0).used().toInstant(),
-                isExemptFromEviction(paths.get(0)) ? Optional.empty() : Optional.of(removal));
+                files.getFirst().used().toInstant(),
+                isExemptFromEviction(paths.getFirst()) ? Optional.empty() : Optional.of(removal));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
      */
     public void verify() throws StoreException {
         try {
-            verifiedFile.forEachChunk(chunk -> {});
+            verifiedFile.forEachChunk(_ -> {});
         } catch (StoreException e) {
             evictAfterFailure(e);
             throw e;

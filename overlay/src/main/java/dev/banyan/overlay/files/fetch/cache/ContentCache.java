@@ -355,7 +355,7 @@ public final class ContentCache {
         byte[] digest = HexFormat.of().parseHex(key, Digests.KEY_PREFIX.length(), key.length());
         int chunkBytes = Math.max(TransferHeader.CHUNK_BYTES_MIN, Integer.highestOneBit(2 * content.length - 1));
         Path path = path(key);
-        DigestFile.write(path, content.length, chunkBytes, index -> digest);
+        DigestFile.write(path, content.length, chunkBytes, _ -> digest);
         AtomicFile.writeUnsynced(path, createTemporaryFor(path), out -> out.write(content));
     }
 
@@ -436,7 +436,7 @@ public final class ContentCache {
                 // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
                 VerifiedFile content = file.verifiedFile();
                 new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
-                        .forEachChunk(chunk -> {});
+                        .forEachChunk(_ -> {});
                 return Integrity.RIGHT;
             }
         } catch (StoreException | NoSuchFileException | EOFException e) {

@@ -84,8 +84,7 @@ public final class DownloadHistory {
         all.add(0, request);
         List<Request> family = family(request.family());
         if (family.size() > REQUESTS_PER_FAMILY_MAX || all.size() > REQUESTS_MAX) {
-            Request oldest =
-                    family.size() > REQUESTS_PER_FAMILY_MAX ? family.get(family.size() - 1) : all.get(REQUESTS_MAX);
+            Request oldest = family.size() > REQUESTS_PER_FAMILY_MAX ? family.getLast() : all.get(REQUESTS_MAX);
             all.remove(oldest);
             layersByManifest.remove(oldest.key());
         }

@@ -87,9 +87,7 @@ public final class OutputFiles implements AutoCloseable {
         }
         segment.output().recentlyRequested.set(true);
         return Optional.of(new CachedFile(
-                segment.output().path,
-                segment.content(),
-                failure -> segment.output().close()));
+                segment.output().path, segment.content(), _ -> segment.output().close()));
     }
 
     private synchronized void put(String key, Segment segment) {

@@ -116,7 +116,7 @@ public final class FetchCore {
     /** A client starts to wait for content. */
     public List<FetchEffect> request(long nowNanos, FetchRequest request) {
         String key = request.key();
-        Entry entry = entries.computeIfAbsent(key, absent -> new Entry(request.bytes()));
+        Entry entry = entries.computeIfAbsent(key, _ -> new Entry(request.bytes()));
         entry.requested = true;
         if (entry.complete) {
             return effects.take();

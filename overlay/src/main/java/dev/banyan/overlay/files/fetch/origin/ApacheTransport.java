@@ -39,7 +39,6 @@ import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
 import org.apache.hc.client5.http.impl.auth.BasicScheme;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
-import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
@@ -66,8 +65,6 @@ import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.URIAuthority;
-import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
-import org.apache.hc.core5.pool.PoolReusePolicy;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +140,8 @@ final class ApacheTransport implements HttpTransport {
                         new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
         return PoolingHttpClientConnectionManagerBuilder.create()
-                .setDetachedSocketFactory(_ -> CURRENT_EXCHANGE.get().socksSocket().orElseGet(sockets))
+                .setDetachedSocketFactory(
+                        _ -> CURRENT_EXCHANGE.get().socksSocket().orElseGet(sockets))
                 .setDnsResolver(new RouteAddressResolver())
                 .setTlsSocketStrategy(tls)
                 // Parallel attempts would connect on other threads, which have no current exchange.
@@ -156,8 +154,12 @@ final class ApacheTransport implements HttpTransport {
                         .build())
                 .setMaxConnTotal(CONNECTIONS_MAX)
                 .setMaxConnPerRoute(CONNECTIONS_MAX)
-                .setDefaultConnectionConfig(ConnectionConfig.custom().setConnectTimeout(CONNECT_TIMEOUT).build())
-                .setDefaultTlsConfig(TlsConfig.custom().setHandshakeTimeout(HANDSHAKE_TIMEOUT).build())
+                .setDefaultConnectionConfig(ConnectionConfig.custom()
+                        .setConnectTimeout(CONNECT_TIMEOUT)
+                        .build())
+                .setDefaultTlsConfig(TlsConfig.custom()
+                        .setHandshakeTimeout(HANDSHAKE_TIMEOUT)
+                        .build())
                 .build();
     }
 
@@ -184,8 +186,8 @@ final class ApacheTransport implements HttpTransport {
         CURRENT_EXCHANGE.set(exchange);
         // The timeout applies to each read, so an origin could trickle its headers for ever.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        var unused = answered.orTimeout(timeout.plus(TOTAL_CONNECT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(late -> request.cancel());
+        var _ = answered.orTimeout(timeout.plus(TOTAL_CONNECT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> request.cancel());
         try {
             HttpClientContext context = context(route);
             ClassicHttpResponse response = client.executeOpen(host(url), request, context);
@@ -198,7 +200,7 @@ final class ApacheTransport implements HttpTransport {
             }
             Map<String, List<String>> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             for (Header header : response.getHeaders()) {
-                lines.computeIfAbsent(header.getName(), name -> new ArrayList<>())
+                lines.computeIfAbsent(header.getName(), _ -> new ArrayList<>())
                         .add(header.getValue() == null ? "" : header.getValue());
             }
             OriginTrust.restrictCachingIfClientCertified(context.getSSLSession(), lines);

@@ -45,7 +45,7 @@ public final class OriginClient implements AutoCloseable {
     private final SharingRules rules;
     private final Duration timeout;
     private final Function<String, Optional<String>> logins;
-    private volatile Predicate<OriginContent> hasTrustedDigest = content -> false;
+    private volatile Predicate<OriginContent> hasTrustedDigest = _ -> false;
 
     /**
      * Content, and its body if that has been requested.
@@ -72,7 +72,7 @@ public final class OriginClient implements AutoCloseable {
 
     /** A client with these settings. It holds connections until it is closed. */
     public static OriginClient of(OriginSettings settings) {
-        return of(settings, host -> Optional.empty());
+        return of(settings, _ -> Optional.empty());
     }
 
     /**

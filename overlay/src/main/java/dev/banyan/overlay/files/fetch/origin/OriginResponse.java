@@ -19,7 +19,7 @@ public final class OriginResponse implements AutoCloseable {
     private final HttpTransport.Body body;
 
     OriginResponse(List<ResponseHead> chain, Routes.Route route, HttpTransport.Body body) {
-        this.head = chain.get(chain.size() - 1);
+        this.head = chain.getLast();
         this.chain = List.copyOf(chain);
         this.route = route;
         this.body = body;
@@ -27,7 +27,7 @@ public final class OriginResponse implements AutoCloseable {
 
     /** All lines of a header in the last response of the requested server, which may have been a redirect to another server. */
     public List<String> headersOfRequestedServer(String name) {
-        ResponseHead first = chain.get(0);
+        ResponseHead first = chain.getFirst();
         return chain.stream()
                 .reduce(first, (last, next) -> first.url().sharesCredentialsWith(next.url()) ? next : last)
                 .headerLines(name);

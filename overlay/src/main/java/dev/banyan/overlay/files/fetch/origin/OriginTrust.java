@@ -84,7 +84,7 @@ final class OriginTrust {
         if (session != null && session.getLocalCertificates() != null) {
             boolean hasStrongTag =
                     headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
-            headers.computeIfAbsent("Cache-Control", name -> new ArrayList<>())
+            headers.computeIfAbsent("Cache-Control", _ -> new ArrayList<>())
                     .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.CLIENT_CERTIFICATE_DIRECTIVE));
         }
     }

@@ -49,7 +49,7 @@ final class ParallelBody extends HttpTransport.Body {
         } catch (RejectedExecutionException e) {
             download = CompletableFuture.failedFuture(e);
         }
-        ranges.add(new Range(buffer, download.whenComplete((done, failure) -> {
+        ranges.add(new Range(buffer, download.whenComplete((_, failure) -> {
             if (failure != null) {
                 buffer.fail(new IOException(failure));
             }
@@ -83,8 +83,7 @@ final class ParallelBody extends HttpTransport.Body {
     public void close() {
         for (Range range : ranges) {
             range.buffer().cancel();
-            var unused = range.finished()
-                    .whenComplete((done, failure) -> resources.permits().release());
+            var _ = range.finished().whenComplete((_, _) -> resources.permits().release());
         }
         ranges.clear();
     }

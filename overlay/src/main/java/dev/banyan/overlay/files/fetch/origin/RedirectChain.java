@@ -41,7 +41,7 @@ final class RedirectChain {
     private final Function<String, Optional<String>> logins;
     private final Duration timeout;
     private final CookieJar cookies = new CookieJar();
-    private Predicate<ResponseHead> isFinal = response -> false;
+    private Predicate<ResponseHead> isFinal = _ -> false;
 
     private final List<ResponseHead> responses = new ArrayList<>();
 

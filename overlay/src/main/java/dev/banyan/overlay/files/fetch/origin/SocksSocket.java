@@ -99,8 +99,10 @@ final class SocksSocket extends Socket {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         message.writeBytes(new byte[] {VERSION, COMMAND_CONNECT, 0});
         if (target.hasLiteralHost()) {
-            byte[] address =
-                    Routes.Resolver.SYSTEM.addresses(target.bareHost()).get(0).getAddress();
+            byte[] address = Routes.Resolver.SYSTEM
+                    .addresses(target.bareHost())
+                    .getFirst()
+                    .getAddress();
             message.write(address.length == IPV4_BYTES ? ADDRESS_IPV4 : ADDRESS_IPV6);
             message.writeBytes(address);
         } else {

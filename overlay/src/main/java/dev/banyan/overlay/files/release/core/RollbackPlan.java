@@ -120,7 +120,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
             throw new RollbackRefusedException(distinct.size() + " versions of " + name + " begin with '" + digits
                     + "', not one; 'banyan release list " + name + "' lists them");
         }
-        return distinct.get(0);
+        return distinct.getFirst();
     }
 
     /** The version that the latest release replaced on most of the members that run it; in a tie, the oldest version. */

@@ -191,7 +191,7 @@ public record VersionHistory(
      */
     private List<VersionCopy> previousInRetentionOrder(VersionCopy current) {
         Optional<VersionId> first = predecessor()
-                .filter(id -> applied.transfer().equals(current.released().transfer()));
+                .filter(_ -> applied.transfer().equals(current.released().transfer()));
         return versions.stream()
                 .filter(version -> version.number() != currentNumber)
                 .sorted(Comparator.comparing((VersionCopy version) -> !first.equals(Optional.of(version.id())))

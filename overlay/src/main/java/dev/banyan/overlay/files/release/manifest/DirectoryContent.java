@@ -141,7 +141,7 @@ public final class DirectoryContent implements SourceContent {
             index.forEachPiece(
                     position + head - manifestBytes,
                     length - head,
-                    (file, at, offset, count) -> read(file, at, count, into));
+                    (file, at, _, count) -> read(file, at, count, into));
         } catch (IOException e) {
             throw StoreException.of("read", root, e);
         }

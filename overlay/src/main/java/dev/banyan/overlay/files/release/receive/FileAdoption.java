@@ -164,7 +164,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     private Optional<Path> findVerifiedBlob(ManifestEntry entry) {
         Optional<Path> verified = verifiedLayout.map(layout -> layout.resolve(entry.path()));
         return StoredImages.digestOf(entry)
-                .filter(digest -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
+                .filter(_ -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
                 .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
                         .filter(file -> verified.map(own -> hasSameBytes(own, file))
                                 .orElseGet(() -> ContentIndex.hasDigest(file, digest)))
@@ -187,7 +187,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
                 .filter(file -> Objects.equals(file.getFileName(), name))
                 .findFirst()
                 .or(() -> candidates.stream()
-                        .filter(file -> entry.sizeBytes() % ROUND_LENGTH_UNIT_BYTES != 0)
+                        .filter(_ -> entry.sizeBytes() % ROUND_LENGTH_UNIT_BYTES != 0)
                         .findFirst());
     }
 
@@ -211,7 +211,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         try {
             Files.copy(source.file(), copy, LinkOption.NOFOLLOW_LINKS);
             return Optional.of(source.withFile(copy, false))
-                    .filter(staged -> hasLength(copy, source.entry().sizeBytes()));
+                    .filter(_ -> hasLength(copy, source.entry().sizeBytes()));
         } catch (IOException e) {
             LOG.debug("cannot copy {}", source.file(), e);
             return Optional.empty();
@@ -223,8 +223,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         Map<Path, Integer> counts = new HashMap<>();
         Map<Integer, List<LocalFile>> rounds = new TreeMap<>();
         for (LocalFile source : sources) {
-            rounds.computeIfAbsent(
-                            counts.merge(source.file().getFileName(), 1, Integer::sum), round -> new ArrayList<>())
+            rounds.computeIfAbsent(counts.merge(source.file().getFileName(), 1, Integer::sum), _ -> new ArrayList<>())
                     .add(source);
         }
         List<LocalFile> clones = new ArrayList<>();

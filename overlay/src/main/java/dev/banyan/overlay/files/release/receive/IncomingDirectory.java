@@ -408,7 +408,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 known.forEachPiece(
                         position + head - directoryHeader.manifestBytes(),
                         length - head,
-                        (file, at, offset, count) -> read(file, at, count, into));
+                        (file, at, _, count) -> read(file, at, count, into));
             }
         } finally {
             lock.readLock().unlock();

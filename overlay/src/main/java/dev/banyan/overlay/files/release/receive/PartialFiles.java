@@ -46,7 +46,7 @@ final class PartialFiles {
             DirectoryFinisher.applyMetadataEarly(file, path);
             return;
         }
-        Progress progress = incomplete.computeIfAbsent(file.path(), key -> new Progress(path));
+        Progress progress = incomplete.computeIfAbsent(file.path(), _ -> new Progress(path));
         synchronized (progress) {
             boolean isLast = progress.writtenBytes + bytes.readableBytes() >= file.sizeBytes();
             progress.watch.write(() -> write(file, path, position, bytes, isLast));

@@ -160,14 +160,13 @@ public final class ReceiveCompletion implements Activation.Listener {
     public void transferEnded() {
         Hooks.PendingRun pending = hook;
         if (pending != null && !sawFinalState) {
-            hooks.runIfCommitted(pending, run -> hookEnded(run, state -> {}));
+            hooks.runIfCommitted(pending, run -> hookEnded(run, _ -> {}));
         }
     }
 
     private void reportEarlierHook(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
         Optional<HookRun> last = file.hook();
-        next.accept(
-                new MemberState.Verified(last.map(run -> HookRun.IN_PROGRESS).or(this::skippedHook)));
+        next.accept(new MemberState.Verified(last.map(_ -> HookRun.IN_PROGRESS).or(this::skippedHook)));
         last.ifPresent(known ->
                 hooks.reportEarlierRun(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
     }

@@ -59,7 +59,7 @@ public final class ReceivedDirectories implements DirectoryStore {
 
     /** @param ownersAllowed whether the operator lets senders choose the owners of files */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
-        this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {}, Optional.empty());
+        this(ownersAllowed, opener, pruning, budget, new Reservations(), _ -> {}, Optional.empty());
     }
 
     private ReceivedDirectories(

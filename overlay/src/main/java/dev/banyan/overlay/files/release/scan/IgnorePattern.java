@@ -88,21 +88,24 @@ record IgnorePattern(
         Optional<String> regex() {
             while (at < glob.length()) {
                 char c = glob.charAt(at);
-                if (c == '*') {
-                    translateStars();
-                } else if (c == '?') {
-                    regex.append("[^/]");
-                    at++;
-                } else if (c == '[') {
-                    if (!set()) {
-                        return Optional.empty();
+                switch (c) {
+                    case '*' -> translateStars();
+                    case '?' -> {
+                        regex.append("[^/]");
+                        at++;
                     }
-                } else {
-                    at += c == '\\' ? 1 : 0;
-                    if (at == glob.length()) {
-                        return Optional.empty();
+                    case '[' -> {
+                        if (!set()) {
+                            return Optional.empty();
+                        }
                     }
-                    appendLiteral(glob.charAt(at++));
+                    default -> {
+                        at += c == '\\' ? 1 : 0;
+                        if (at == glob.length()) {
+                            return Optional.empty();
+                        }
+                        appendLiteral(glob.charAt(at++));
+                    }
                 }
             }
             return Optional.of(regex.toString());

@@ -7,7 +7,7 @@ import java.util.List;
 /** Tells which versions of a name are pinned, which protects them from pruning and eviction. */
 @FunctionalInterface
 public interface Pins {
-    Pins NONE = layout -> List.of();
+    Pins NONE = _ -> List.of();
 
     /** Reads the pinned IDs of a name. Pruning calls this under {@link Versions#lock}, so that it cannot miss a new pin. */
     List<VersionId> pinnedVersions(VersionLayout layout) throws IOException;

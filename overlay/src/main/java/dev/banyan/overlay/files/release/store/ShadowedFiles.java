@@ -33,7 +33,7 @@ public final class ShadowedFiles {
             if (shipped.startsWith(version.files())) {
                 continue;
             }
-            try (Stream<Path> files = Files.find(shipped, Integer.MAX_VALUE, (path, facts) -> facts.isRegularFile())) {
+            try (Stream<Path> files = Files.find(shipped, Integer.MAX_VALUE, (_, facts) -> facts.isRegularFile())) {
                 for (Iterator<Path> each = files.iterator(); each.hasNext(); ) {
                     Path file = each.next();
                     Path relative = Path.of(shared).resolve(shipped.relativize(file));

@@ -83,7 +83,7 @@ public record SharedPaths(Path holder) {
         Path storage = versions.resolveSibling(StoredName.nameFromVersionsDirectory(versions) + SharedStorage.SUFFIX);
         Path files = Versions.filesIn(holder);
         List<String> paths = new ArrayList<>();
-        try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (path, facts) -> facts.isSymbolicLink())) {
+        try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (_, facts) -> facts.isSymbolicLink())) {
             for (Path link : links.sorted().toList()) {
                 Path relative = files.relativize(link);
                 if (isOwnLink(link, relative, storage)) {

@@ -389,7 +389,7 @@ public final class Versions {
         }
         List<StoredVersion> future = all.stream()
                 .filter(version -> version.lastUse().isAfter(now))
-                .sorted(Comparator.comparing(StoredVersion::lastUse).thenComparing(StoredVersion::number))
+                .sorted(Comparator.comparing(StoredVersion::lastUse).thenComparingInt(StoredVersion::number))
                 .toList();
         for (int rank = 0; rank < future.size(); rank++) {
             setLastUse(future.get(rank), now.plusMillis(rank + 1L));

@@ -193,7 +193,7 @@ final class ClusterSearch {
      */
     private void deferToEarlierSeed(long nowNanos, String address) {
         if (!wasMember && joinAddresses.isEarlierSeed(address)) {
-            long since = deferringSince.computeIfAbsent(address, seed -> nowNanos);
+            long since = deferringSince.computeIfAbsent(address, _ -> nowNanos);
             if (nowNanos - since < settings.foundAfter().toNanos() + staggerNanos(self, settings.foundAfter())) {
                 turnsBeganNanos = nowNanos;
             }
@@ -229,9 +229,9 @@ final class ClusterSearch {
     /** Returns the quarantined address that keeps this node out of its cluster, once other addresses have had time to admit it. */
     Optional<String> blockingQuarantinedAddress(long nowNanos) {
         return Optional.ofNullable(quarantined)
-                .filter(address ->
+                .filter(_ ->
                         nowNanos - quarantinedNanos >= settings.probeInterval().toNanos())
-                .filter(address -> !founded && !hasRecentMemberResponse(nowNanos));
+                .filter(_ -> !founded && !hasRecentMemberResponse(nowNanos));
     }
 
     /** See {@link MembershipCore#incompatible}. */

@@ -74,7 +74,7 @@ final class JoinAddresses {
 
     /** Whether this node has the first turn to found the cluster. */
     boolean isFirstSeed() {
-        return seeds.isEmpty() || seeds.get(0).equals(self.address());
+        return seeds.isEmpty() || seeds.getFirst().equals(self.address());
     }
 
     /** Whether the address is a seed whose {@link #turn} precedes this node's. */

@@ -310,7 +310,7 @@ public final class MembershipCore {
         } else if (state != PortState.OPEN || !downedPeers.contains(address)) {
             silentSince.remove(address);
         } else if (isStayingMember()) {
-            long since = silentSince.computeIfAbsent(address, a -> nowNanos);
+            long since = silentSince.computeIfAbsent(address, _ -> nowNanos);
             // Wait first: a node that has merely restarted will join this cluster. The two sides wait for different
             // times, because they would miss each other if both moved at once.
             int intervals = self.address().compareTo(address) > 0 ? 2 : 6;

@@ -100,7 +100,7 @@ public final class RecordTable {
 
     private String lastKeyInQuota(RecordId id) {
         List<String> keys = keysInQuota(id);
-        return keys.get(keys.size() - 1);
+        return keys.getLast();
     }
 
     /** Whether {@link #put} would store this version. If an author exceeds its quota, all nodes keep its records with the lowest keys. A revocation is never evicted. */
@@ -121,7 +121,7 @@ public final class RecordTable {
     Optional<RecordId> put(DurableRecord record) {
         digest = null;
         TreeMap<String, DurableRecord> records =
-                byAuthor.computeIfAbsent(record.id().author(), author -> new TreeMap<>());
+                byAuthor.computeIfAbsent(record.id().author(), _ -> new TreeMap<>());
         records.put(record.id().key(), record);
         return countInQuota(record.id()) > quota(record.id())
                 ? Optional.of(Objects.requireNonNull(records.remove(lastKeyInQuota(record.id())))

@@ -92,8 +92,7 @@ final class NoticeBoard {
     }
 
     private Notices liveNotices(long nowNanos, String group) {
-        Notices notices =
-                groups.computeIfAbsent(group, name -> new Notices(new LinkedHashMap<>(), new LinkedHashMap<>()));
+        Notices notices = groups.computeIfAbsent(group, _ -> new Notices(new LinkedHashMap<>(), new LinkedHashMap<>()));
         if (groups.size() > GROUPS_MAX) {
             groups.remove(groups.keySet().iterator().next());
         }

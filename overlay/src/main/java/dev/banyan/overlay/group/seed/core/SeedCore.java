@@ -269,7 +269,7 @@ public final class SeedCore {
 
     private void introduced(String group, List<NodeId> members) {
         if (nat.isDeciding()) {
-            Set<NodeId> all = withheldMembers.computeIfAbsent(group, absent -> new LinkedHashSet<>());
+            Set<NodeId> all = withheldMembers.computeIfAbsent(group, _ -> new LinkedHashSet<>());
             members.stream().limit(SeedMessage.LIST_MAX - all.size()).forEach(all::add);
         } else {
             actions.introduced(group, members);

@@ -45,23 +45,24 @@ final class CborMaps {
     }
 
     private static void write(JsonGenerator out, Object value) throws IOException {
-        if (value instanceof Map<?, ?> map) {
-            out.writeStartObject(map, map.size());
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                out.writeFieldName(field.getKey().toString());
-                write(out, field.getValue());
+        switch (value) {
+            case Map<?, ?> map -> {
+                out.writeStartObject(map, map.size());
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    out.writeFieldName(field.getKey().toString());
+                    write(out, field.getValue());
+                }
+                out.writeEndObject();
             }
-            out.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            out.writeStartArray(list, list.size());
-            for (Object element : list) {
-                write(out, element);
+            case List<?> list -> {
+                out.writeStartArray(list, list.size());
+                for (Object element : list) {
+                    write(out, element);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else if (value instanceof Number number) {
-            out.writeNumber(number.longValue());
-        } else {
-            out.writeString((String) value);
+            case Number number -> out.writeNumber(number.longValue());
+            case null, default -> out.writeString((String) value);
         }
     }
 

@@ -25,7 +25,7 @@ final class SocksProxy implements AutoCloseable {
     SocksProxy(int port, String login) throws IOException {
         this.port = port;
         this.login = login;
-        var unused = threads.submit(this::serve);
+        var _ = threads.submit(this::serve);
     }
 
     String authority() {

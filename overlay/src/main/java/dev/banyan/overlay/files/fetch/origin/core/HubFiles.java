@@ -46,15 +46,14 @@ public final class HubFiles {
                                         Optional.of(Sha256.PREFIX + hex))))
                         .stream())
                 .findFirst()
-                .filter(linked ->
-                        request.digest().isEmpty() && responses.stream().allMatch(HubFiles::mayBeStored));
+                .filter(_ -> request.digest().isEmpty() && responses.stream().allMatch(HubFiles::mayBeStored));
     }
 
     /** Returns the validator of a file that is stored in Git: the object ID of its blob, which holds for every revision. */
     static Optional<Validator> gitBlobValidator(OriginRequest request, ResponseHead response) {
         return commit(request, response)
-                .filter(commit -> mayBeStored(response))
-                .flatMap(commit -> hexHeader(response, "ETag", GIT_OBJECT_ID))
+                .filter(_ -> mayBeStored(response))
+                .flatMap(_ -> hexHeader(response, "ETag", GIT_OBJECT_ID))
                 .map(hex -> new Validator(Optional.of('"' + hex + '"'), Optional.empty()));
     }
 
@@ -72,7 +71,7 @@ public final class HubFiles {
 
     private static Optional<String> commit(OriginRequest request, ResponseHead response) {
         return hexHeader(response, "X-Repo-Commit", GIT_OBJECT_ID)
-                .filter(commit -> isHubFileUrl(request.url()) && request.url().sharesCredentialsWith(response.url()));
+                .filter(_ -> isHubFileUrl(request.url()) && request.url().sharesCredentialsWith(response.url()));
     }
 
     private static Optional<String> hexHeader(ResponseHead response, String header, Pattern form) {

@@ -65,7 +65,7 @@ public record Representation(
     public Optional<String> unsizedCacheKey() {
         return restriction
                 .filter(UNKNOWN_LENGTH::equals)
-                .flatMap(reason -> contentId())
+                .flatMap(_ -> contentId())
                 .map(CacheKeys.UNSIZED_PREFIX::concat);
     }
 

@@ -28,7 +28,7 @@ public record SharingRules(SignatureParameters signatures) {
     public Representation describe(OriginRequest request, ResponseHead response) {
         Representation found = describeByHttpRules(request, response);
         return HubFiles.gitBlobValidator(request, response)
-                .filter(blob -> request.digest().isEmpty() && isSizedAndUnencoded(request, response))
+                .filter(_ -> request.digest().isEmpty() && isSizedAndUnencoded(request, response))
                 .map(blob ->
                         new Representation.ByValidator(address(HubFiles.withRevision(request.url(), "-")), blob, ""))
                 .map(found::withIdentity)
@@ -82,7 +82,7 @@ public record SharingRules(SignatureParameters signatures) {
                 Optional.of(new Representation.ByValidator(
                         address(request.url()), validator.get(), variantHash(request, selectors))),
                 forbidden
-                        .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword))
+                        .or(() -> Optional.of("it depends on a password").filter(_ -> hasPassword))
                         .or(() -> unknownLength),
                 formerKey(request, response, validator.get(), selectors));
     }

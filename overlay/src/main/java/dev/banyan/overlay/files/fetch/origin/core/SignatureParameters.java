@@ -28,7 +28,7 @@ public record SignatureParameters(List<List<String>> schemes) {
     String removeFrom(String query) {
         List<String> parameters = Arrays.asList(query.split("&", -1));
         List<String> signing = schemes.stream()
-                .filter(scheme -> parameters.stream().anyMatch(parameter -> matches(scheme.get(0), parameter)))
+                .filter(scheme -> parameters.stream().anyMatch(parameter -> matches(scheme.getFirst(), parameter)))
                 .flatMap(List::stream)
                 .toList();
         return parameters.stream()
