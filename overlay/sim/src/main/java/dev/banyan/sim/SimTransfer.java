@@ -190,7 +190,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private void execute(List<TransferEffect> effects) {
         wakeNanos = NOT_COMPUTED;
         for (TransferEffect effect : effects) {
-            effect.accept(runner);
+            runner.run(effect);
         }
     }
 
@@ -373,9 +373,48 @@ public final class SimTransfer implements SimLinks.Owner {
         }
     }
 
-    private final class EffectRunner implements TransferEffect.Visitor {
-        @Override
-        public void sendFrame(TransferEffect.SendFrame effect) {
+    private final class EffectRunner {
+        void run(TransferEffect effect) {
+            switch (effect) {
+                case TransferEffect.SendChunk send -> sendChunk(send);
+                case TransferEffect.Verify verify -> verify(verify);
+                case TransferEffect.SendFrame send -> sendFrame(send);
+                case TransferEffect.Forget forget -> inMemory.clear(forget.index());
+                case TransferEffect.Progressed progressed ->
+                    shell.after(0, () -> transfers.progressed(core.header(), progressed.state()));
+                case TransferEffect.Drop drop -> chunkByHandle.remove(drop.handle());
+                case TransferEffect.SendPage send -> sendPage(send);
+                case TransferEffect.KeepPage keep -> keepPage(keep);
+                case TransferEffect.MakePage make -> {
+                    awaitedPage = make.page();
+                    makePageIfReady();
+                }
+                case TransferEffect.CheckPath check -> checkPath(check);
+                case TransferEffect.Measured measured ->
+                    callCoordinator((coordinator, now) ->
+                            coordinator.ratesMeasured(now, core.header().id(), measured.rate()));
+                case TransferEffect.SlotWanted wanted ->
+                    callCoordinator((coordinator, now) ->
+                            coordinator.slotWanted(now, core.header().id(), wanted.request()));
+                case TransferEffect.LinksWanted _ ->
+                    callCoordinator((coordinator, now) ->
+                            coordinator.bulkLinksWanted(now, core.header().id()));
+                case TransferEffect.PullPeersWanted _ ->
+                    callCoordinator((coordinator, now) ->
+                            coordinator.pullPeersWanted(now, core.header().id()));
+                case TransferEffect.ParallelLinksWanted _ ->
+                    throw new IllegalStateException("no simulated link reports packet loss");
+                case TransferEffect.LinkDone done -> linkDone(done);
+                case TransferEffect.CloseLink close -> closeLink(close);
+                case TransferEffect.StreamEnds _ ->
+                    callCoordinator((coordinator, now) ->
+                            coordinator.pipedInputEnded(now, core.header().id()));
+                case TransferEffect.Finish _ -> finish();
+                case TransferEffect.AbandonFile _ -> inFile.clear();
+            }
+        }
+
+        private void sendFrame(TransferEffect.SendFrame effect) {
             if (!diskChecked && !(effect.frame() instanceof BulkFrame.PureRelay)) {
                 throw new IllegalStateException(
                         shell.id + " sends " + effect.frame() + " before it has loaded its state of " + core.header());
@@ -384,15 +423,13 @@ public final class SimTransfer implements SimLinks.Owner {
             send(effect.link(), new SimWire.Control(effect.frame()), bytes);
         }
 
-        @Override
-        public void sendPage(TransferEffect.SendPage effect) {
+        private void sendPage(TransferEffect.SendPage effect) {
             int bytes = core.header().pageBytes(effect.page());
             int all = bytes + core.header().pageChecksumBytes(effect.page());
             send(effect.link(), new SimWire.Page(effect.page(), bytes), SimWire.FRAME_BYTES + shell.sizes.page(all));
         }
 
-        @Override
-        public void sendChunk(TransferEffect.SendChunk effect) {
+        private void sendChunk(TransferEffect.SendChunk effect) {
             int index = effect.index();
             BulkLink bulk = byNumber.get(effect.link());
             if (bulk == null) {
@@ -413,8 +450,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        @Override
-        public void verify(TransferEffect.Verify effect) {
+        private void verify(TransferEffect.Verify effect) {
             SimWire.Chunk chunk = chunkByHandle.remove(effect.handle());
             int index = effect.index();
             if (chunk == null || inMemory.get(index) || inFile.get(index)) {
@@ -456,13 +492,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        @Override
-        public void forget(TransferEffect.Forget effect) {
-            inMemory.clear(effect.index());
-        }
-
-        @Override
-        public void keepPage(TransferEffect.KeepPage effect) {
+        private void keepPage(TransferEffect.KeepPage effect) {
             pagesKept++;
             if (searching && pagesKept == core.header().pageCount()) {
                 searching = false;
@@ -497,19 +527,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        @Override
-        public void drop(TransferEffect.Drop effect) {
-            chunkByHandle.remove(effect.handle());
-        }
-
-        @Override
-        public void makePage(TransferEffect.MakePage effect) {
-            awaitedPage = effect.page();
-            makePageIfReady();
-        }
-
-        @Override
-        public void finish(TransferEffect.Finish effect) {
+        private void finish() {
             if (inFile.cardinality() != core.header().chunkCount()) {
                 throw new IllegalStateException("the file is finished with " + inFile.cardinality() + " of "
                         + core.header().chunkCount() + " chunks");
@@ -520,19 +538,7 @@ public final class SimTransfer implements SimLinks.Owner {
             });
         }
 
-        @Override
-        public void abandonFile(TransferEffect.AbandonFile effect) {
-            inFile.clear();
-        }
-
-        @Override
-        public void streamEnds(TransferEffect.StreamEnds effect) {
-            callCoordinator((coordinator, now) ->
-                    coordinator.pipedInputEnded(now, core.header().id()));
-        }
-
-        @Override
-        public void closeLink(TransferEffect.CloseLink effect) {
+        private void closeLink(TransferEffect.CloseLink effect) {
             BulkLink bulk = byNumber.remove(effect.link());
             if (bulk != null) {
                 byLink.remove(bulk.link);
@@ -544,8 +550,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        @Override
-        public void linkDone(TransferEffect.LinkDone effect) {
+        private void linkDone(TransferEffect.LinkDone effect) {
             BulkLink bulk = byNumber.get(effect.link());
             if (bulk != null) {
                 callCoordinator((coordinator, now) ->
@@ -553,25 +558,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        @Override
-        public void linksWanted(TransferEffect.LinksWanted effect) {
-            callCoordinator((coordinator, now) ->
-                    coordinator.bulkLinksWanted(now, core.header().id()));
-        }
-
-        @Override
-        public void pullPeersWanted(TransferEffect.PullPeersWanted effect) {
-            callCoordinator((coordinator, now) ->
-                    coordinator.pullPeersWanted(now, core.header().id()));
-        }
-
-        @Override
-        public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
-            throw new IllegalStateException("no simulated link reports packet loss");
-        }
-
-        @Override
-        public void checkPath(TransferEffect.CheckPath effect) {
+        private void checkPath(TransferEffect.CheckPath effect) {
             // The core asks whether the link's unsent chunks are waiting for the network. A link without a rate limit
             // drains instantly, so any chunk that is still unsent after 1 ns must be waiting for the rate limit.
             shell.after(1, () -> {
@@ -580,23 +567,6 @@ public final class SimTransfer implements SimLinks.Owner {
                     batch((current, now) -> current.pathLimited(now, effect.link(), false));
                 }
             });
-        }
-
-        @Override
-        public void measured(TransferEffect.Measured effect) {
-            callCoordinator((coordinator, now) ->
-                    coordinator.ratesMeasured(now, core.header().id(), effect.rate()));
-        }
-
-        @Override
-        public void slotWanted(TransferEffect.SlotWanted effect) {
-            callCoordinator((coordinator, now) ->
-                    coordinator.slotWanted(now, core.header().id(), effect.request()));
-        }
-
-        @Override
-        public void progressed(TransferEffect.Progressed effect) {
-            shell.after(0, () -> transfers.progressed(core.header(), effect.state()));
         }
     }
 }

@@ -36,8 +36,9 @@ class TransferKindRulesTest {
                 .doesNotContain(Optional.class, boolean.class);
     }
 
+    /** A {@code case} with several patterns compiles to {@code instanceof}, so each kind needs its own case. */
     @Test
-    void kindsAreDistinguishedByTheirMethodsOrAVisitorAndNeverByInstanceof() {
+    void kindsAreDistinguishedByTheirMethodsOrASwitchAndNeverByInstanceof() {
         assertThat(PRODUCT.stream()
                         // The generated equals method of a record is no dispatch.
                         .filter(type -> !type.isAssignableTo(TransferKind.class))

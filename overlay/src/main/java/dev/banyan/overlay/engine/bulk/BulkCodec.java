@@ -99,7 +99,7 @@ final class BulkCodec {
      * @param compression this node's support for compression, which is sent in a have-map
      */
     static Frame encode(BulkFrame frame, CompressionSupport compression, ByteBufAllocator allocator) {
-        return frame.accept(new Encoder(allocator, compression));
+        return new Encoder(allocator, compression).encode(frame);
     }
 
     private DecodedFrame read(int type, ByteBuf in) throws MalformedFrameException {
@@ -273,10 +273,31 @@ final class BulkCodec {
         }
     }
 
-    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
-            implements BulkFrame.Visitor<Frame> {
-        @Override
-        public Frame haveMap(BulkFrame.HaveMap frame) {
+    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression) {
+        Frame encode(BulkFrame frame) {
+            // Cases are tested in order, so the most frequent come first.
+            return switch (frame) {
+                case BulkFrame.Have have ->
+                    new Frame(HAVE, allocator.buffer(8).writeInt(have.first()).writeInt(have.last()));
+                case BulkFrame.Grant grant ->
+                    new Frame(GRANT, allocator.buffer(8).writeLong(grant.bytes()));
+                case BulkFrame.HaveList have -> new Frame(HAVE_LIST, indexes(have.indexes()));
+                case BulkFrame.Status status -> status(status);
+                case BulkFrame.Pull pull -> new Frame(PULL, indexes(pull.indexes()));
+                case BulkFrame.Decline decline -> new Frame(DECLINE, indexes(decline.indexes()));
+                case BulkFrame.Request request -> new Frame(REQUEST, indexes(request.indexes()));
+                case BulkFrame.PagesWanted wanted ->
+                    new Frame(PAGES_WANTED, allocator.buffer(INDEX_BYTES).writeInt(wanted.end() - 1));
+                case BulkFrame.HaveMap map -> haveMap(map);
+                case BulkFrame.Upstream upstream -> new Frame(UPSTREAM, stripes(upstream.stripes()));
+                case BulkFrame.Stopped stopped ->
+                    new Frame(STOPPED, allocator.buffer(8).writeLong(stopped.sentBytes()));
+                case BulkFrame.PureRelay _ -> new Frame(PURE_RELAY, allocator.buffer(0));
+                case BulkFrame.End end -> end(end);
+            };
+        }
+
+        private Frame haveMap(BulkFrame.HaveMap frame) {
             byte[] chunks = frame.chunks().toBytes();
             byte[] pages = frame.pages().toBytes();
             ByteBuf payload = allocator
@@ -290,18 +311,7 @@ final class BulkCodec {
             return new Frame(HAVE_MAP, payload);
         }
 
-        @Override
-        public Frame have(BulkFrame.Have frame) {
-            return new Frame(HAVE, allocator.buffer(8).writeInt(frame.first()).writeInt(frame.last()));
-        }
-
-        @Override
-        public Frame upstream(BulkFrame.Upstream frame) {
-            return new Frame(UPSTREAM, stripes(frame.stripes()));
-        }
-
-        @Override
-        public Frame status(BulkFrame.Status frame) {
+        private Frame status(BulkFrame.Status frame) {
             ByteBuf payload = stripes(frame.pulled())
                     .writeBoolean(frame.serves())
                     .writeBoolean(frame.lagging())
@@ -315,36 +325,6 @@ final class BulkCodec {
             return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes());
         }
 
-        @Override
-        public Frame stopped(BulkFrame.Stopped frame) {
-            return new Frame(STOPPED, allocator.buffer(8).writeLong(frame.sentBytes()));
-        }
-
-        @Override
-        public Frame grant(BulkFrame.Grant frame) {
-            return new Frame(GRANT, allocator.buffer(8).writeLong(frame.bytes()));
-        }
-
-        @Override
-        public Frame request(BulkFrame.Request frame) {
-            return new Frame(REQUEST, indexes(frame.indexes()));
-        }
-
-        @Override
-        public Frame pull(BulkFrame.Pull frame) {
-            return new Frame(PULL, indexes(frame.indexes()));
-        }
-
-        @Override
-        public Frame decline(BulkFrame.Decline frame) {
-            return new Frame(DECLINE, indexes(frame.indexes()));
-        }
-
-        @Override
-        public Frame haveList(BulkFrame.HaveList frame) {
-            return new Frame(HAVE_LIST, indexes(frame.indexes()));
-        }
-
         private ByteBuf indexes(List<Integer> indexes) {
             int count = indexes.size();
             if (count == 0 || count > INDEXES_MAX) {
@@ -355,24 +335,13 @@ final class BulkCodec {
             return out;
         }
 
-        @Override
-        public Frame pureRelay(BulkFrame.PureRelay frame) {
-            return new Frame(PURE_RELAY, allocator.buffer(0));
-        }
-
-        @Override
-        public Frame end(BulkFrame.End frame) {
+        private Frame end(BulkFrame.End frame) {
             ByteBuf payload = allocator
                     .buffer(Long.BYTES + Digests.DIGEST_BYTES + Integer.BYTES)
                     .writeLong(frame.fileBytes())
                     .writeBytes(HexFormat.of().parseHex(frame.digest()))
                     .writeInt(frame.check());
             return new Frame(END, payload);
-        }
-
-        @Override
-        public Frame pagesWanted(BulkFrame.PagesWanted frame) {
-            return new Frame(PAGES_WANTED, allocator.buffer(INDEX_BYTES).writeInt(frame.end() - 1));
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the effects of a {@link TransferCore}. Used on the transfer's event loop only. */
-final class TransferEffectRunner implements TransferEffect.Visitor {
+final class TransferEffectRunner {
     private final TransferRunner runner;
     private final TransferRunner.Wiring wiring;
     private final CoreDriver driver;
@@ -55,8 +55,36 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         this.progress = progress;
     }
 
-    @Override
-    public void sendFrame(TransferEffect.SendFrame effect) {
+    void execute(TransferEffect effect) {
+        // Cases are tested in order, so the most frequent come first.
+        switch (effect) {
+            case TransferEffect.SendChunk send -> sendChunk(send);
+            case TransferEffect.Verify verify -> intake.verify(verify.index(), verify.handle(), verify.store());
+            case TransferEffect.SendFrame send -> sendFrame(send);
+            case TransferEffect.Forget forget -> memory.release(forget.index());
+            case TransferEffect.Progressed progressed -> progress.stateChanged(progressed.state());
+            case TransferEffect.Drop drop -> intake.drop(drop.handle());
+            case TransferEffect.SendPage send -> sendPage(send);
+            case TransferEffect.KeepPage keep -> {
+                intake.keepPage(keep.page(), keep.handle());
+                runner.pageArrived(keep.page());
+            }
+            case TransferEffect.MakePage make -> makePage(make);
+            case TransferEffect.CheckPath check -> checkPath(check);
+            case TransferEffect.Measured measured -> wiring.listener().accessRateMeasured(measured.rate());
+            case TransferEffect.SlotWanted wanted -> wiring.listener().slotWanted(wanted.request());
+            case TransferEffect.LinksWanted _ -> wiring.listener().supplierLinksWanted();
+            case TransferEffect.PullPeersWanted _ -> wiring.listener().pullPeersWanted();
+            case TransferEffect.ParallelLinksWanted wanted -> wiring.listener().parallelLinksWanted(wanted.peer());
+            case TransferEffect.LinkDone done -> linkDone(done);
+            case TransferEffect.CloseLink close -> links.close(close);
+            case TransferEffect.StreamEnds ends -> streamEnds(ends);
+            case TransferEffect.Finish _ -> finish();
+            case TransferEffect.AbandonFile _ -> abandonFile();
+        }
+    }
+
+    private void sendFrame(TransferEffect.SendFrame effect) {
         BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (port != null && link != null) {
@@ -64,8 +92,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         }
     }
 
-    @Override
-    public void sendPage(TransferEffect.SendPage effect) {
+    private void sendPage(TransferEffect.SendPage effect) {
         Link link = linkOf(effect.link());
         if (link != null) {
             send(link, new Frame(BulkCodec.PAGE, pages.payload(effect.page())));
@@ -85,37 +112,14 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         }
     }
 
-    @Override
-    public void sendChunk(TransferEffect.SendChunk effect) {
+    private void sendChunk(TransferEffect.SendChunk effect) {
         BulkLinkPort port = links.get(effect.link());
         if (port != null) {
             sender.send(port, effect.index());
         }
     }
 
-    @Override
-    public void verify(TransferEffect.Verify effect) {
-        intake.verify(effect.index(), effect.handle(), effect.store());
-    }
-
-    @Override
-    public void forget(TransferEffect.Forget effect) {
-        memory.release(effect.index());
-    }
-
-    @Override
-    public void keepPage(TransferEffect.KeepPage effect) {
-        intake.keepPage(effect.page(), effect.handle());
-        runner.pageArrived(effect.page());
-    }
-
-    @Override
-    public void drop(TransferEffect.Drop effect) {
-        intake.drop(effect.handle());
-    }
-
-    @Override
-    public void makePage(TransferEffect.MakePage effect) {
+    private void makePage(TransferEffect.MakePage effect) {
         int page = effect.page();
         if (file.isGrowingSource()) {
             growing.notifyWhenPageReady(page);
@@ -146,8 +150,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         driver.handleInput((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
     }
 
-    @Override
-    public void finish(TransferEffect.Finish effect) {
+    private void finish() {
         AuthenticityCheck source = wiring.listener().authenticityCheck();
         CompletableFuture<?> ready = source.whenReady();
         Runnable commit = () -> recovery.finishSources(() -> writes.whenWritten(() -> commit(source)));
@@ -178,15 +181,13 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
                         : core.finishFailed(now, String.valueOf(e.getMessage()))));
     }
 
-    @Override
-    public void abandonFile(TransferEffect.AbandonFile effect) {
+    private void abandonFile() {
         writes.abandon();
         recovery.cancel();
         runner.closeFile();
     }
 
-    @Override
-    public void streamEnds(TransferEffect.StreamEnds effect) {
+    private void streamEnds(TransferEffect.StreamEnds effect) {
         TransferHeader exact = driver.header();
         file.pipedInputEnded(exact);
         pages.pipedInputEnded(exact, effect.end());
@@ -198,36 +199,14 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         wiring.listener().pipedInputEnded();
     }
 
-    @Override
-    public void closeLink(TransferEffect.CloseLink effect) {
-        links.close(effect);
-    }
-
-    @Override
-    public void linkDone(TransferEffect.LinkDone effect) {
+    private void linkDone(TransferEffect.LinkDone effect) {
         BulkLinkPort port = links.get(effect.link());
         if (port != null) {
             wiring.listener().linkNoLongerNeeded(port.peer());
         }
     }
 
-    @Override
-    public void linksWanted(TransferEffect.LinksWanted effect) {
-        wiring.listener().supplierLinksWanted();
-    }
-
-    @Override
-    public void pullPeersWanted(TransferEffect.PullPeersWanted effect) {
-        wiring.listener().pullPeersWanted();
-    }
-
-    @Override
-    public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
-        wiring.listener().parallelLinksWanted(effect.peer());
-    }
-
-    @Override
-    public void checkPath(TransferEffect.CheckPath effect) {
+    private void checkPath(TransferEffect.CheckPath effect) {
         BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (!isCpuBound() && port != null && link != null && !port.isCpuBound() && link.isPathLimited()) {
@@ -241,20 +220,5 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             loopLoad = new LoopLoad(nowNanos, CpuDemand.ofCurrentThread()::nanos);
         }
         return loopLoad.isCpuBound(nowNanos);
-    }
-
-    @Override
-    public void measured(TransferEffect.Measured effect) {
-        wiring.listener().accessRateMeasured(effect.rate());
-    }
-
-    @Override
-    public void slotWanted(TransferEffect.SlotWanted effect) {
-        wiring.listener().slotWanted(effect.request());
-    }
-
-    @Override
-    public void progressed(TransferEffect.Progressed effect) {
-        progress.stateChanged(effect.state());
     }
 }

@@ -368,7 +368,7 @@ public final class TransferRunner {
     }
 
     private void apply(TransferEffect effect) {
-        effect.accept(effects);
+        effects.execute(effect);
     }
 
     private void publishProgress() {

@@ -87,7 +87,7 @@ record WireHeader(
     }
 
     static WireHeader of(TransferHeader header) {
-        return header.kind().accept(new Encoder(header));
+        return new Encoder(header).encode();
     }
 
     /** Returns the header, or throws {@link IllegalArgumentException} if a field is invalid. */
@@ -123,40 +123,20 @@ record WireHeader(
                 : new TransferKind.File(millis);
     }
 
-    private record Encoder(TransferHeader header) implements TransferKind.Visitor<WireHeader> {
-        @Override
-        public WireHeader file(TransferKind.File kind) {
-            return toWireHeader(null, null, null, kind.sentMillis());
-        }
-
-        @Override
-        public WireHeader piped(TransferKind.Piped kind) {
-            return toWireHeader(null, null, kind.bytesMax(), kind.sentMillis());
-        }
-
-        @Override
-        public WireHeader fetched(TransferKind.Fetched kind) {
-            return toWireHeader(kind.fetch(), null, null, 0);
-        }
-
-        @Override
-        public WireHeader release(TransferKind.Release kind) {
-            return directory(kind.directory(), 0, Optional.empty());
-        }
-
-        @Override
-        public WireHeader supply(TransferKind.Supply kind) {
-            return directory(kind.directory(), SUPPLY_FORMAT_OFFSET, Optional.empty());
-        }
-
-        @Override
-        public WireHeader rollback(TransferKind.Rollback kind) {
-            return directory(kind.directory(), 0, Optional.of(kind.target()));
-        }
-
-        @Override
-        public WireHeader dryRun(TransferKind.DryRun kind) {
-            return directory(kind.directory().orElse(NO_DIRECTORY), DRY_RUN_FORMAT_OFFSET, Optional.empty());
+    private record Encoder(TransferHeader header) {
+        WireHeader encode() {
+            return switch (header.kind()) {
+                case TransferKind.File file -> toWireHeader(null, null, null, file.sentMillis());
+                case TransferKind.Piped piped -> toWireHeader(null, null, piped.bytesMax(), piped.sentMillis());
+                case TransferKind.Fetched fetched -> toWireHeader(fetched.fetch(), null, null, 0);
+                case TransferKind.Release release -> directory(release.directory(), 0, Optional.empty());
+                case TransferKind.Supply supply ->
+                    directory(supply.directory(), SUPPLY_FORMAT_OFFSET, Optional.empty());
+                case TransferKind.Rollback rollback ->
+                    directory(rollback.directory(), 0, Optional.of(rollback.target()));
+                case TransferKind.DryRun dryRun ->
+                    directory(dryRun.directory().orElse(NO_DIRECTORY), DRY_RUN_FORMAT_OFFSET, Optional.empty());
+            };
         }
 
         private WireHeader directory(DirectoryHeader directory, int offset, Optional<RollbackTarget> target) {

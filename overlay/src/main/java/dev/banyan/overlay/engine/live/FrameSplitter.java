@@ -24,22 +24,17 @@ final class FrameSplitter {
      * long.
      */
     List<LiveFrame> split(LiveFrame frame) {
-        if (frame instanceof LiveFrame.Positions positions) {
-            return split(positions.held(), FrameWriter::heldRange, LiveFrame.Positions::new);
-        }
-        if (frame instanceof LiveFrame.Interest interest) {
-            return split(interest.wishes(), FrameWriter::topicInterest, LiveFrame.Interest::new);
-        }
-        if (frame instanceof LiveFrame.Evicted evicted) {
-            return split(evicted.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
-        }
-        if (frame instanceof LiveFrame.Floors floors) {
-            return split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));
-        }
-        if (frame instanceof LiveFrame.Report report) {
-            return split(report);
-        }
-        return List.of(frame);
+        return switch (frame) {
+            case LiveFrame.Positions positions ->
+                split(positions.held(), FrameWriter::heldRange, LiveFrame.Positions::new);
+            case LiveFrame.Interest interest ->
+                split(interest.wishes(), FrameWriter::topicInterest, LiveFrame.Interest::new);
+            case LiveFrame.Evicted evicted -> split(evicted.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
+            case LiveFrame.Floors floors ->
+                split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));
+            case LiveFrame.Report report -> split(report);
+            default -> List.of(frame);
+        };
     }
 
     private <T> List<LiveFrame> split(

@@ -65,7 +65,7 @@ record TransferStatement(
                 cluster,
                 group,
                 header.id(),
-                header.kind().accept(new KindFields()),
+                KindFields.of(header.kind()),
                 header.fileName(),
                 header.fileBytes(),
                 header.chunkBytes(),
@@ -187,34 +187,25 @@ record TransferStatement(
         return kind.stream().skip(1).limit(KindFields.CONTENT_FIELDS).toList();
     }
 
-    private static final class KindFields implements TransferKind.Visitor<List<String>> {
+    private static final class KindFields {
         /** The number of fields after the tag that a supply has in common with its release. */
         static final int CONTENT_FIELDS = 4;
 
         static final String OWNERS = "with owners";
 
-        @Override
-        public List<String> file(TransferKind.File kind) {
-            return List.of("file");
+        static List<String> of(TransferKind kind) {
+            return switch (kind) {
+                case TransferKind.File _ -> List.of("file");
+                case TransferKind.Piped piped -> List.of("piped", Long.toString(piped.bytesMax()));
+                case TransferKind.Release release -> directory(RELEASE, release.directory());
+                case TransferKind.Supply supply -> directory(SUPPLY, supply.directory());
+                case TransferKind.Rollback rollback -> rollback(rollback);
+                case TransferKind.Fetched _ -> throw new IllegalArgumentException("downloads are not signed");
+                case TransferKind.DryRun _ -> throw new IllegalArgumentException("dry runs are not signed");
+            };
         }
 
-        @Override
-        public List<String> piped(TransferKind.Piped kind) {
-            return List.of("piped", Long.toString(kind.bytesMax()));
-        }
-
-        @Override
-        public List<String> release(TransferKind.Release kind) {
-            return directory(RELEASE, kind.directory());
-        }
-
-        @Override
-        public List<String> supply(TransferKind.Supply kind) {
-            return directory(SUPPLY, kind.directory());
-        }
-
-        @Override
-        public List<String> rollback(TransferKind.Rollback kind) {
+        private static List<String> rollback(TransferKind.Rollback kind) {
             List<String> fields = directory("rollback", kind.directory());
             RollbackTarget target = kind.target();
             fields.add(Sha256.hex(new FieldWriter()
@@ -224,16 +215,6 @@ record TransferStatement(
                     .texts(target.senders())
                     .toBytes()));
             return fields;
-        }
-
-        @Override
-        public List<String> fetched(TransferKind.Fetched kind) {
-            throw new IllegalArgumentException("downloads are not signed");
-        }
-
-        @Override
-        public List<String> dryRun(TransferKind.DryRun kind) {
-            throw new IllegalArgumentException("dry runs are not signed");
         }
 
         private static List<String> directory(String tag, DirectoryHeader version) {

@@ -25,12 +25,11 @@ record KindHandlers(
         ReceiveStorage storage,
         Releases releases,
         Supplier<? extends FetchHandler> fetches,
-        PatchHandler patches)
-        implements TransferKind.Visitor<KindHandler> {
+        PatchHandler patches) {
     KindHandler select() {
         return header.allowsOnlyRelaying(wiring.self())
                 ? new RelayHandler(header.id(), wiring.settings().spool(), wiring.history())
-                : header.kind().accept(this);
+                : handlerOfKind();
     }
 
     /** Whether this node, in any incarnation, has sent the content. A download is excluded, because its source may request it again. */
@@ -54,39 +53,17 @@ record KindHandlers(
         }
     }
 
-    @Override
-    public KindHandler file(TransferKind.File kind) {
-        return new FileHandler();
-    }
-
-    @Override
-    public KindHandler piped(TransferKind.Piped kind) {
-        return new FileHandler();
-    }
-
-    @Override
-    public KindHandler fetched(TransferKind.Fetched kind) {
-        return PatchHandler.carriesPatch(header) ? new PatchTransferHandler() : new DownloadHandler();
-    }
-
-    @Override
-    public KindHandler release(TransferKind.Release kind) {
-        return new ReceiveDirectoryHandler();
-    }
-
-    @Override
-    public KindHandler supply(TransferKind.Supply kind) {
-        return new SupplyHandler();
-    }
-
-    @Override
-    public KindHandler rollback(TransferKind.Rollback kind) {
-        return new RollbackHandler();
-    }
-
-    @Override
-    public KindHandler dryRun(TransferKind.DryRun kind) {
-        return new DryRunHandler(kind);
+    private KindHandler handlerOfKind() {
+        return switch (header.kind()) {
+            case TransferKind.File _ -> new FileHandler();
+            case TransferKind.Piped _ -> new FileHandler();
+            case TransferKind.Fetched _ ->
+                PatchHandler.carriesPatch(header) ? new PatchTransferHandler() : new DownloadHandler();
+            case TransferKind.Release _ -> new ReceiveDirectoryHandler();
+            case TransferKind.Supply _ -> new SupplyHandler();
+            case TransferKind.Rollback _ -> new RollbackHandler();
+            case TransferKind.DryRun dryRun -> new DryRunHandler(dryRun);
+        };
     }
 
     /** Stores the content in the receive directory, or only relays it if there is none. */

@@ -82,7 +82,7 @@ final class RecipientResults {
                         Stream.ofNullable(outcome.lackingBytes().get(node.name()))
                                 .mapToLong(Long::longValue)
                                 .findFirst())));
-        outcome.unverified().forEach(entry -> results.add(entry.state().accept(new ResultVisitor(entry, end))));
+        outcome.unverified().forEach(entry -> results.add(finalResult(entry, end)));
         outcome.absent().forEach(name -> results.add(new MemberResult(name, MemberResult.Outcome.GONE, ABSENT)));
         results.sort(Comparator.comparing(MemberResult::member));
         return results;
@@ -108,7 +108,7 @@ final class RecipientResults {
 
     private static RecipientStatus status(ResultEntry entry, boolean over, String end) {
         if (over || entry.state().isFinal()) {
-            MemberResult result = entry.state().accept(new ResultVisitor(entry, end));
+            MemberResult result = finalResult(entry, end);
             return new RecipientStatus(
                     result.member(),
                     RecipientStatus.State.valueOf(result.outcome().name()),
@@ -125,41 +125,24 @@ final class RecipientResults {
     }
 
     /** A recipient's result in a transfer that has ended. */
-    private record ResultVisitor(ResultEntry entry, String end) implements MemberState.Visitor<MemberResult> {
-        private MemberResult as(MemberResult.Outcome outcome, String detail) {
-            return new MemberResult(entry.node().name(), outcome, detail);
-        }
-
-        @Override
-        public MemberResult waiting(MemberState.Waiting state) {
-            return as(MemberResult.Outcome.CANCELLED, "the transfer ended before it started on this member: " + end);
-        }
-
-        @Override
-        public MemberResult receiving(MemberState.Receiving state) {
-            return as(
-                    MemberResult.Outcome.CANCELLED,
-                    "the transfer ended after " + state.verifiedBytes() + " bytes: " + end);
-        }
-
-        @Override
-        public MemberResult verified(MemberState.Verified state) {
-            return as(MemberResult.Outcome.VERIFIED, "");
-        }
-
-        @Override
-        public MemberResult failed(MemberState.Failed state) {
-            return as(MemberResult.Outcome.FAILED, state.reason());
-        }
-
-        @Override
-        public MemberResult gone(MemberState.Gone state) {
-            return as(MemberResult.Outcome.GONE, "crashed or became unreachable");
-        }
-
-        @Override
-        public MemberResult left(MemberState.Left state) {
-            return as(MemberResult.Outcome.LEFT, "left the group");
-        }
+    private static MemberResult finalResult(ResultEntry entry, String end) {
+        String name = entry.node().name();
+        return switch (entry.state()) {
+            case MemberState.Waiting _ ->
+                new MemberResult(
+                        name,
+                        MemberResult.Outcome.CANCELLED,
+                        "the transfer ended before it started on this member: " + end);
+            case MemberState.Receiving receiving ->
+                new MemberResult(
+                        name,
+                        MemberResult.Outcome.CANCELLED,
+                        "the transfer ended after " + receiving.verifiedBytes() + " bytes: " + end);
+            case MemberState.Verified _ -> new MemberResult(name, MemberResult.Outcome.VERIFIED, "");
+            case MemberState.Failed failed -> new MemberResult(name, MemberResult.Outcome.FAILED, failed.reason());
+            case MemberState.Gone _ ->
+                new MemberResult(name, MemberResult.Outcome.GONE, "crashed or became unreachable");
+            case MemberState.Left _ -> new MemberResult(name, MemberResult.Outcome.LEFT, "left the group");
+        };
     }
 }

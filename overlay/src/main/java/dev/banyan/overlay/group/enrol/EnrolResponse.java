@@ -61,19 +61,20 @@ public sealed interface EnrolResponse {
 
     default byte[] encode() {
         FieldWriter out = new FieldWriter();
-        if (this instanceof Granted granted) {
-            BiConsumer<FieldWriter, X509Certificate> certificate =
-                    (fields, one) -> fields.bytes(Certificates.encode(one));
-            out.flag(true)
-                    .list(granted.chain(), certificate)
-                    .list(granted.trusted(), certificate)
-                    .text(granted.cluster())
-                    .texts(granted.seedNodes())
-                    .texts(granted.edgeSeeds())
-                    .number(granted.issuerTime().toEpochMilli())
-                    .texts(granted.deployers());
-        } else if (this instanceof Refused refused) {
-            out.flag(false).text(refused.cause().name()).text(refused.text());
+        switch (this) {
+            case Granted granted -> {
+                BiConsumer<FieldWriter, X509Certificate> certificate =
+                        (fields, one) -> fields.bytes(Certificates.encode(one));
+                out.flag(true)
+                        .list(granted.chain(), certificate)
+                        .list(granted.trusted(), certificate)
+                        .text(granted.cluster())
+                        .texts(granted.seedNodes())
+                        .texts(granted.edgeSeeds())
+                        .number(granted.issuerTime().toEpochMilli())
+                        .texts(granted.deployers());
+            }
+            case Refused refused -> out.flag(false).text(refused.cause().name()).text(refused.text());
         }
         return out.toBytes();
     }

@@ -23,14 +23,13 @@ public final class RecordCodec {
 
     public static byte[] encode(RecordMessage message) {
         FieldWriter out = new FieldWriter();
-        if (message instanceof RecordMessage.Summary summary) {
-            out.text(SUMMARY).text(summary.digest());
-        } else if (message instanceof RecordMessage.Offer offer) {
-            out.text(OFFER).list(offer.stamps(), RecordCodec::write).flag(offer.last());
-        } else if (message instanceof RecordMessage.Answer answer) {
-            out.text(ANSWER).list(answer.verdicts(), (fields, verdict) -> fields.text(verdict.name()));
-        } else if (message instanceof RecordMessage.Delivery delivery) {
-            write(out.text(DELIVERY), delivery.record());
+        switch (message) {
+            case RecordMessage.Summary summary -> out.text(SUMMARY).text(summary.digest());
+            case RecordMessage.Offer offer ->
+                out.text(OFFER).list(offer.stamps(), RecordCodec::write).flag(offer.last());
+            case RecordMessage.Answer answer ->
+                out.text(ANSWER).list(answer.verdicts(), (fields, verdict) -> fields.text(verdict.name()));
+            case RecordMessage.Delivery delivery -> write(out.text(DELIVERY), delivery.record());
         }
         return out.toBytes();
     }

@@ -131,15 +131,17 @@ public final class Router {
 
     /** Sends a packet that originates at this member. */
     public void send(Destination destination, byte[] payload, boolean bulk) {
-        if (destination instanceof Destination.Path path) {
-            followPath(new Packet(Packet.ALONG_PATH, bulk, null, path.links(), List.of(), payload));
-        } else if (destination instanceof Destination.Member member) {
-            NodeId to = tree.member(member.name()).orElse(null);
-            Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
-            if (to == null) {
-                returnToSender(packet);
-            } else {
-                routeToMember(packet, to, null);
+        switch (destination) {
+            case Destination.Path path ->
+                followPath(new Packet(Packet.ALONG_PATH, bulk, null, path.links(), List.of(), payload));
+            case Destination.Member member -> {
+                NodeId to = tree.member(member.name()).orElse(null);
+                Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
+                if (to == null) {
+                    returnToSender(packet);
+                } else {
+                    routeToMember(packet, to, null);
+                }
             }
         }
     }

@@ -40,11 +40,11 @@ final class NeighbourMessages {
     void dispatch(NodeId from, TransferMessage message, long nowNanos) {
         LinkRole role = neighbourhood.role(from);
         if (role != null) {
-            message.accept(new Dispatcher(from, role, nowNanos));
+            new Dispatcher(from, role, nowNanos).dispatch(message);
         }
     }
 
-    private final class Dispatcher implements TransferMessage.Visitor {
+    private final class Dispatcher {
         private final NodeId from;
         private final LinkRole role;
         private final long nowNanos;
@@ -55,8 +55,37 @@ final class NeighbourMessages {
             this.nowNanos = nowNanos;
         }
 
-        @Override
-        public void announce(TransferMessage.Announce message) {
+        void dispatch(TransferMessage message) {
+            switch (message) {
+                case TransferMessage.Progress progress -> onProgress(progress);
+                case TransferMessage.Results results -> onResults(results);
+                case TransferMessage.Announce announce -> onAnnounce(announce);
+                case TransferMessage.Limit limit -> onLimit(limit);
+                case TransferMessage.Signed signed -> onSigned(signed);
+                case TransferMessage.Plan plan -> onPlan(plan);
+                case TransferMessage.Routes part -> onRoutes(part);
+                case TransferMessage.RouteWanted wanted -> onRouteWanted(wanted);
+                case TransferMessage.RecipientsNamed named -> onRecipientsNamed(named);
+                case TransferMessage.RecipientsJoined joined -> onRecipientsJoined(joined);
+                case TransferMessage.RecipientsLeft left -> onRecipientsLeft(left);
+                case TransferMessage.Ended ended -> onEnded(ended);
+                case TransferMessage.AccessTold told -> onAccessTold(told);
+                case TransferMessage.Missed missed -> onMissed(missed);
+                case TransferMessage.ClaimFetch claim -> onClaimFetch(claim);
+                case TransferMessage.FetchGranted granted -> onFetchGranted(granted);
+                case TransferMessage.FetchProgressed progressed -> onFetchProgressed(progressed);
+                case TransferMessage.LeaseOffered offered ->
+                    leases.onLeaseOffered(offered, role != LinkRole.PARENT, nowNanos);
+                case TransferMessage.ContentSought sought -> leases.cacheLookup.onQuery(sought, from, nowNanos);
+                case TransferMessage.ContentKept kept -> onContentKept(kept);
+                case TransferMessage.CachesSearched searched -> leases.cacheLookup.onFinalResponse(searched, from);
+                case TransferMessage.SlotWanted wanted -> onSlotWanted(wanted);
+                case TransferMessage.SlotGranted granted -> onSlotGranted(granted);
+                case TransferMessage.Reachability reachability -> onReachability(reachability);
+            }
+        }
+
+        private void onAnnounce(TransferMessage.Announce message) {
             TransferId id = message.header().id();
             TransferRecord newer = transfers.findSuperseding(message.header());
             if (newer != null) {
@@ -124,16 +153,14 @@ final class NeighbourMessages {
                     : Optional.empty();
         }
 
-        @Override
-        public void limit(TransferMessage.Limit message) {
+        private void onLimit(TransferMessage.Limit message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
                 limitReceived(transfer, message.limit());
             }
         }
 
-        @Override
-        public void signed(TransferMessage.Signed message) {
+        private void onSigned(TransferMessage.Signed message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && !transfer.isSource) {
                 lifecycle.addSignature(transfer, message.signature(), from);
@@ -152,23 +179,20 @@ final class NeighbourMessages {
             }
         }
 
-        @Override
-        public void accessTold(TransferMessage.AccessTold message) {
+        private void onAccessTold(TransferMessage.AccessTold message) {
             if (role == LinkRole.CHILD) {
                 access.report(message.member(), message.rate(), nowNanos);
             }
         }
 
-        @Override
-        public void missed(TransferMessage.Missed message) {
+        private void onMissed(TransferMessage.Missed message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
                 lifecycle.askRootAbout(transfer, message.members());
             }
         }
 
-        @Override
-        public void plan(TransferMessage.Plan message) {
+        private void onPlan(TransferMessage.Plan message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
                 planning.partReceived(transfer, from, message, nowNanos)
@@ -176,24 +200,21 @@ final class NeighbourMessages {
             }
         }
 
-        @Override
-        public void routes(TransferMessage.Routes message) {
+        private void onRoutes(TransferMessage.Routes message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
                 routes.received(transfer, from, message, nowNanos);
             }
         }
 
-        @Override
-        public void routeWanted(TransferMessage.RouteWanted message) {
+        private void onRouteWanted(TransferMessage.RouteWanted message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
                 routes.routeRequested(transfer, message.member());
             }
         }
 
-        @Override
-        public void recipientsNamed(TransferMessage.RecipientsNamed message) {
+        private void onRecipientsNamed(TransferMessage.RecipientsNamed message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null
                     && role == LinkRole.CHILD
@@ -202,16 +223,14 @@ final class NeighbourMessages {
             }
         }
 
-        @Override
-        public void progress(TransferMessage.Progress message) {
+        private void onProgress(TransferMessage.Progress message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
                 transfer.results.sumReceived(from, message.verifiedBytes());
             }
         }
 
-        @Override
-        public void ended(TransferMessage.Ended message) {
+        private void onEnded(TransferMessage.Ended message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && rejectsEnd(transfer, message)) {
                 transfer.announce(from);
@@ -220,81 +239,57 @@ final class NeighbourMessages {
             }
         }
 
-        @Override
-        public void recipientsJoined(TransferMessage.RecipientsJoined message) {
+        private void onRecipientsJoined(TransferMessage.RecipientsJoined message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD && transfer.header.isOpen()) {
                 lifecycle.onMembersJoined(transfer, message.members());
             }
         }
 
-        @Override
-        public void recipientsLeft(TransferMessage.RecipientsLeft message) {
+        private void onRecipientsLeft(TransferMessage.RecipientsLeft message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null && role == LinkRole.CHILD) {
                 lifecycle.onMembersLeft(transfer, message.members());
             }
         }
 
-        @Override
-        public void claimFetch(TransferMessage.ClaimFetch message) {
+        private void onClaimFetch(TransferMessage.ClaimFetch message) {
             if (role == LinkRole.CHILD) {
                 leases.claimed(message, from, nowNanos);
             }
         }
 
-        @Override
-        public void fetchGranted(TransferMessage.FetchGranted message) {
+        private void onFetchGranted(TransferMessage.FetchGranted message) {
             if (role == LinkRole.PARENT) {
                 leases.onLeaseGranted(message, nowNanos);
             }
         }
 
-        @Override
-        public void fetchProgressed(TransferMessage.FetchProgressed message) {
+        private void onFetchProgressed(TransferMessage.FetchProgressed message) {
             if (role == LinkRole.CHILD) {
                 leases.onProgressReport(message, nowNanos);
             }
         }
 
-        @Override
-        public void leaseOffered(TransferMessage.LeaseOffered message) {
-            leases.onLeaseOffered(message, role != LinkRole.PARENT, nowNanos);
-        }
-
-        @Override
-        public void contentSought(TransferMessage.ContentSought message) {
-            leases.cacheLookup.onQuery(message, from, nowNanos);
-        }
-
-        @Override
-        public void cachesSearched(TransferMessage.CachesSearched message) {
-            leases.cacheLookup.onFinalResponse(message, from);
-        }
-
-        @Override
-        public void contentKept(TransferMessage.ContentKept message) {
+        private void onContentKept(TransferMessage.ContentKept message) {
             if (role == LinkRole.CHILD) {
                 leases.onHolderReport(message, from, nowNanos);
             }
         }
 
-        @Override
-        public void slotWanted(TransferMessage.SlotWanted message) {
+        private void onSlotWanted(TransferMessage.SlotWanted message) {
             if (role == LinkRole.CHILD) {
                 slots.bookOrForward(message, nowNanos);
             }
         }
 
-        @Override
-        public void slotGranted(TransferMessage.SlotGranted message) {
+        private void onSlotGranted(TransferMessage.SlotGranted message) {
             if (role == LinkRole.PARENT) {
                 slots.acceptOrForward(message);
             }
         }
 
-        @Override
-        public void reachability(TransferMessage.Reachability message) {
+        private void onReachability(TransferMessage.Reachability message) {
             if (role == LinkRole.CHILD) {
                 access.report(message);
             }
@@ -318,8 +313,7 @@ final class NeighbourMessages {
                     : transfer.isSource && !transfer.header.isOpen();
         }
 
-        @Override
-        public void results(TransferMessage.Results message) {
+        private void onResults(TransferMessage.Results message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
                 transfer.resultsReceived(from, message, nowNanos);

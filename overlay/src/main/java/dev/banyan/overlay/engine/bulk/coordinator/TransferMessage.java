@@ -18,8 +18,6 @@ import java.util.Optional;
  * reliable and ordered while the tree link is open.
  */
 public sealed interface TransferMessage {
-    void accept(Visitor visitor);
-
     /**
      * Announces a transfer to a neighbour. A node sends it to all neighbours when it starts or first learns of the
      * transfer, and on every new tree link. It repeats the announcement, for example when {@code sourceBelow} changes.
@@ -65,11 +63,6 @@ public sealed interface TransferMessage {
         public Announce withTrace(Optional<String> traceParent) {
             return new Announce(header, sourceBelow, complete, limit, content, traceParent, sparesEarlier);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.announce(this);
-        }
     }
 
     /**
@@ -93,11 +86,6 @@ public sealed interface TransferMessage {
         public Ended(TransferId id, String reason, boolean sourceGone) {
             this(id, reason, sourceGone, Optional.empty());
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.ended(this);
-        }
     }
 
     /**
@@ -109,11 +97,6 @@ public sealed interface TransferMessage {
     record Results(TransferId id, List<ResultEntry> entries, boolean rosterCovered) implements TransferMessage {
         public Results {
             entries = List.copyOf(entries);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.results(this);
         }
     }
 
@@ -128,11 +111,6 @@ public sealed interface TransferMessage {
             implements TransferMessage, PlanPiece {
         public Plan {
             seats = List.copyOf(seats);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.plan(this);
         }
     }
 
@@ -162,34 +140,18 @@ public sealed interface TransferMessage {
                 route.requireIndicesBelow(peers.size());
             }
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.routes(this);
-        }
     }
 
     /**
      * Asks the root for a member's route, because the member has no usable one or needs its pull peers. Only a
      * requested route lists pull peers.
      */
-    record RouteWanted(TransferId id, NodeId member) implements TransferMessage {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.routeWanted(this);
-        }
-    }
+    record RouteWanted(TransferId id, NodeId member) implements TransferMessage {}
 
     /** Sends the root the names of some of a selection's recipients. */
     record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
         public RecipientsNamed {
             names = List.copyOf(names);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.recipientsNamed(this);
         }
     }
 
@@ -204,39 +166,19 @@ public sealed interface TransferMessage {
                 throw new IllegalArgumentException("the progress of " + id + " is negative: " + verifiedBytes);
             }
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.progress(this);
-        }
     }
 
     /**
      * The source's signature of a transfer. Once the signature exists, this message follows each announcement. Sent
      * only on links with protocol version 5 or later.
      */
-    record Signed(TransferId id, TransferSignature signature) implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.signed(this);
-        }
-    }
+    record Signed(TransferId id, TransferSignature signature) implements TransferMessage {}
 
     /** Changes the rate limit of an announced transfer. Flooded to all members. */
-    record Limit(TransferId id, TransferLimit limit) implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.limit(this);
-        }
-    }
+    record Limit(TransferId id, TransferLimit limit) implements TransferMessage {}
 
     /** Reports a member's measured download and upload rates to the root. The latest report wins. */
-    record AccessTold(NodeId member, AccessRate rate) implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.accessTold(this);
-        }
-    }
+    record AccessTold(NodeId member, AccessRate rate) implements TransferMessage {}
 
     /**
      * Asks the root about members that have not finished the transfer, and from which the source has received no result
@@ -247,22 +189,12 @@ public sealed interface TransferMessage {
         public Missed {
             members = List.copyOf(members);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.missed(this);
-        }
     }
 
     /** Notifies the root that these members have joined a shared download, so that it includes them in its plans. */
     record RecipientsJoined(TransferId id, List<NodeId> members) implements TransferMessage {
         public RecipientsJoined {
             members = List.copyOf(members);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.recipientsJoined(this);
         }
     }
 
@@ -273,11 +205,6 @@ public sealed interface TransferMessage {
     record RecipientsLeft(TransferId id, List<NodeId> members) implements TransferMessage {
         public RecipientsLeft {
             members = List.copyOf(members);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.recipientsLeft(this);
         }
     }
 
@@ -291,13 +218,7 @@ public sealed interface TransferMessage {
      * @param authorized present if members may also supply the content from outside their caches
      */
     record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads, Optional<Boolean> authorized)
-            implements TransferMessage {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.claimFetch(this);
-        }
-    }
+            implements TransferMessage {}
 
     /**
      * Grants a member the lease to download content for the group, or denies it (see {@code mayDownloadParts}). A grant
@@ -313,11 +234,6 @@ public sealed interface TransferMessage {
         public FetchGranted(String key, NodeId member, long grant) {
             this(key, member, grant, Optional.empty());
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.fetchGranted(this);
-        }
     }
 
     /**
@@ -325,12 +241,7 @@ public sealed interface TransferMessage {
      *
      * @param whole whether this is the last report, because the download is complete or the member gives up its lease
      */
-    record FetchProgressed(String key, NodeId member, long grant, boolean whole) implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.fetchProgressed(this);
-        }
-    }
+    record FetchProgressed(String key, NodeId member, long grant, boolean whole) implements TransferMessage {}
 
     /**
      * Offers the lease of a slow download to one of its recipients; see {@link LeaseHandovers}. The message travels along
@@ -348,11 +259,6 @@ public sealed interface TransferMessage {
                         "the rates of an offer must be positive, were " + bytesPerSecond + " and " + probeBytes);
             }
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.leaseOffered(this);
-        }
     }
 
     /**
@@ -361,25 +267,13 @@ public sealed interface TransferMessage {
      * @param lookup the lookup's sequence number, which is echoed in the response, {@link CachesSearched}
      * @param authorized present if members may also supply the content from outside their caches
      */
-    record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.contentSought(this);
-        }
-    }
+    record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {}
 
     /**
      * Reports to the root that the member has the queried content in its cache. {@code site} is absent if the member
      * has no site.
      */
-    record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.contentKept(this);
-        }
-    }
+    record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {}
 
     /**
      * Answers {@link ContentSought}. It reports to the parent that the members of the sender's subtree have searched
@@ -387,13 +281,7 @@ public sealed interface TransferMessage {
      *
      * @param lacksAllParts true if no member of the subtree has any part of the queried bundle; otherwise absent
      */
-    record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.cachesSearched(this);
-        }
-    }
+    record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {}
 
     /** Asks the root for a slot under the cross-site limit. */
     record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, SiteSlot.Request request)
@@ -403,20 +291,10 @@ public sealed interface TransferMessage {
                 throw new IllegalArgumentException("the cross-site limit must be positive, was " + limitBitsPerSecond);
             }
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.slotWanted(this);
-        }
     }
 
     /** The root's response to the member's {@link SlotWanted} with the same number. */
-    record SlotGranted(NodeId member, long number, SiteSlot slot) implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.slotGranted(this);
-        }
-    }
+    record SlotGranted(NodeId member, long number, SiteSlot slot) implements TransferMessage {}
 
     /**
      * Reports to the root that a member could not connect to a peer that a plan named, or that a later attempt has
@@ -426,60 +304,5 @@ public sealed interface TransferMessage {
      *     with its tree neighbours
      */
     record Reachability(NodeId member, NodeId peer, boolean reachable, Optional<Boolean> isolated)
-            implements TransferMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.reachability(this);
-        }
-    }
-
-    interface Visitor {
-        void announce(Announce message);
-
-        void limit(Limit message);
-
-        void signed(Signed message);
-
-        void plan(Plan message);
-
-        void routes(Routes message);
-
-        void routeWanted(RouteWanted message);
-
-        void recipientsNamed(RecipientsNamed message);
-
-        void progress(Progress message);
-
-        void ended(Ended message);
-
-        void results(Results message);
-
-        void accessTold(AccessTold message);
-
-        void missed(Missed message);
-
-        void recipientsJoined(RecipientsJoined message);
-
-        void recipientsLeft(RecipientsLeft message);
-
-        void claimFetch(ClaimFetch message);
-
-        void fetchGranted(FetchGranted message);
-
-        void fetchProgressed(FetchProgressed message);
-
-        void leaseOffered(LeaseOffered message);
-
-        void contentSought(ContentSought message);
-
-        void contentKept(ContentKept message);
-
-        void cachesSearched(CachesSearched message);
-
-        void slotWanted(SlotWanted message);
-
-        void slotGranted(SlotGranted message);
-
-        void reachability(Reachability message);
-    }
+            implements TransferMessage {}
 }

@@ -44,42 +44,14 @@ public abstract class Destination {
      * @param directory the receive directory, or the cache directory for downloaded content
      */
     public static Destination of(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
-        return header.kind().accept(new TransferKind.Visitor<Destination>() {
-            @Override
-            public Destination file(TransferKind.File kind) {
-                return new SingleFile(directory, header, opener);
-            }
-
-            @Override
-            public Destination piped(TransferKind.Piped kind) {
-                return new SingleFile(directory, header, opener);
-            }
-
-            @Override
-            public Destination fetched(TransferKind.Fetched kind) {
-                return new CacheFile(directory, header, opener);
-            }
-
-            @Override
-            public Destination release(TransferKind.Release kind) {
-                return new DirectoryVersion(directory, header, store, opener);
-            }
-
-            @Override
-            public Destination supply(TransferKind.Supply kind) {
-                return new DirectoryVersion(directory, header, store, opener);
-            }
-
-            @Override
-            public Destination rollback(TransferKind.Rollback kind) {
-                return new DirectoryVersion(directory, header, store, opener);
-            }
-
-            @Override
-            public Destination dryRun(TransferKind.DryRun kind) {
-                return new DryRunDestination(of(directory, kind.realHeader(header), store, opener));
-            }
-        });
+        return switch (header.kind()) {
+            case TransferKind.File _ -> new SingleFile(directory, header, opener);
+            case TransferKind.Piped _ -> new SingleFile(directory, header, opener);
+            case TransferKind.Fetched _ -> new CacheFile(directory, header, opener);
+            case TransferKind.Directory _ -> new DirectoryVersion(directory, header, store, opener);
+            case TransferKind.DryRun dryRun ->
+                new DryRunDestination(of(directory, dryRun.realHeader(header), store, opener));
+        };
     }
 
     /** Checks that the content can be stored under its name, and returns its final path. Changes nothing on disk. */

@@ -12,8 +12,6 @@ import java.util.zip.CRC32C;
  * <p>"Sender" and "receiver" refer to the frame, not to the file.
  */
 public sealed interface BulkFrame {
-    <R> R accept(Visitor<R> visitor);
-
     /**
      * Whether frames of this kind are sent every few chunks. Such frames should be passed to the transfer's state
      * machine with {@link TransferCore#batch}.
@@ -31,21 +29,10 @@ public sealed interface BulkFrame {
      * @param supportsPulls whether the sender understands {@link Status}, {@link Pull}, {@link Decline} and {@link
      *     HaveList}
      */
-    record HaveMap(Bitmap chunks, Bitmap pages, boolean supportsPulls) implements BulkFrame {
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.haveMap(this);
-        }
-    }
+    record HaveMap(Bitmap chunks, Bitmap pages, boolean supportsPulls) implements BulkFrame {}
 
     /** Reports that the sender has the chunks from {@code first} to {@code last} inclusive, or does not need them. */
-    record Have(int first, int last) implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.have(this);
-        }
-    }
+    record Have(int first, int last) implements BulkFrame {}
 
     /**
      * Makes the receiver the sender's upstream for exactly these stripes: the receiver pushes every chunk of these
@@ -54,12 +41,7 @@ public sealed interface BulkFrame {
      *
      * @param stripes numbered according to the sender's plan, which may differ from the receiver's
      */
-    record Upstream(StripeSet stripes) implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.upstream(this);
-        }
-    }
+    record Upstream(StripeSet stripes) implements BulkFrame {}
 
     /**
      * Acknowledges an {@link Upstream} frame whose set of stripes is empty. From now on, the sender sends only chunks
@@ -67,12 +49,7 @@ public sealed interface BulkFrame {
      *
      * @param sentBytes the total chunk payload for which the sender has used credit on this link
      */
-    record Stopped(long sentBytes) implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.stopped(this);
-        }
-    }
+    record Stopped(long sentBytes) implements BulkFrame {}
 
     /**
      * Grants absolute credit: the receiver may send chunks until their total payload on this link reaches {@code
@@ -81,12 +58,7 @@ public sealed interface BulkFrame {
      * @param bytes counted from the opening of the link. It is never less than in the previous grant, unless an {@link
      *     Upstream} frame with an empty set of stripes has since cancelled the unused credit
      */
-    record Grant(long bytes) implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.grant(this);
-        }
-    }
+    record Grant(long bytes) implements BulkFrame {}
 
     /**
      * Requests specific chunks, which are sent before pushed ones. The receiver ignores chunks that it does not have.
@@ -97,11 +69,6 @@ public sealed interface BulkFrame {
         public Request {
             indexes = List.copyOf(indexes);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.request(this);
-        }
     }
 
     /**
@@ -109,12 +76,7 @@ public sealed interface BulkFrame {
      * sender wants only the chunks that its downstream peers lack. Each later {@link HaveMap} lists the chunks that the
      * sender does not want, instead of those that it can supply.
      */
-    record PureRelay() implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.pureRelay(this);
-        }
-    }
+    record PureRelay() implements BulkFrame {}
 
     /**
      * Announces the end of piped input. It is sent on each link before any frame that depends on the exact length, and
@@ -141,11 +103,6 @@ public sealed interface BulkFrame {
         public boolean isIntact() {
             return check == checksumOf(fileBytes, digest);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.end(this);
-        }
     }
 
     /**
@@ -155,12 +112,7 @@ public sealed interface BulkFrame {
      *
      * @param end the number of pages wanted; at least 1. A later frame replaces an earlier one
      */
-    record PagesWanted(int end) implements BulkFrame {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.pagesWanted(this);
-        }
-    }
+    record PagesWanted(int end) implements BulkFrame {}
 
     /**
      * Reports the sender's load. It replaces the previous status, which initially is {@link #NONE}.
@@ -187,11 +139,6 @@ public sealed interface BulkFrame {
         static Status withoutLoad(boolean lossy) {
             return lossy ? new Status(StripeSet.NONE, false, false, false, false, true) : NONE;
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.status(this);
-        }
     }
 
     /**
@@ -202,22 +149,12 @@ public sealed interface BulkFrame {
         public Pull {
             indexes = List.copyOf(indexes);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.pull(this);
-        }
     }
 
     /** Refuses chunks of a {@link Pull}. The indexes ascend. */
     record Decline(List<Integer> indexes) implements BulkFrame {
         public Decline {
             indexes = List.copyOf(indexes);
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.decline(this);
         }
     }
 
@@ -226,38 +163,5 @@ public sealed interface BulkFrame {
         public HaveList {
             indexes = List.copyOf(indexes);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.haveList(this);
-        }
-    }
-
-    interface Visitor<R> {
-        R haveMap(HaveMap frame);
-
-        R have(Have frame);
-
-        R upstream(Upstream frame);
-
-        R stopped(Stopped frame);
-
-        R grant(Grant frame);
-
-        R request(Request frame);
-
-        R pureRelay(PureRelay frame);
-
-        R end(End frame);
-
-        R pagesWanted(PagesWanted frame);
-
-        R status(Status frame);
-
-        R pull(Pull frame);
-
-        R decline(Decline frame);
-
-        R haveList(HaveList frame);
     }
 }

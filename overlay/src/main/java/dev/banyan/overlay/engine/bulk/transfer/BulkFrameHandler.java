@@ -20,21 +20,39 @@ final class BulkFrameHandler {
                 || frame instanceof BulkFrame.PureRelay
                 || frame instanceof BulkFrame.End;
         Optional<String> fault = link.haveMapReceived || mayComeFirst
-                ? frame.accept(new FrameApplier(link))
+                ? new FrameApplier(link).apply(frame)
                 : Optional.of("the first frame must be a have-map");
         fault.ifPresent(reason -> state.closeForProtocolError(link, reason));
     }
 
     /** Applies a frame. Each method returns the protocol violation, or empty if the frame is valid. */
-    private final class FrameApplier implements BulkFrame.Visitor<Optional<String>> {
+    private final class FrameApplier {
         private final BulkPeer link;
 
         FrameApplier(BulkPeer link) {
             this.link = link;
         }
 
-        @Override
-        public Optional<String> haveMap(BulkFrame.HaveMap frame) {
+        Optional<String> apply(BulkFrame frame) {
+            // Cases are tested in order, so the most frequent come first.
+            return switch (frame) {
+                case BulkFrame.Have have -> onHave(have);
+                case BulkFrame.Grant grant -> onGrant(grant);
+                case BulkFrame.HaveList have -> onHaveList(have);
+                case BulkFrame.Status status -> onStatus(status);
+                case BulkFrame.Pull pull -> onPull(pull);
+                case BulkFrame.Decline decline -> onDecline(decline);
+                case BulkFrame.Request request -> onRequest(request);
+                case BulkFrame.PagesWanted wanted -> onPagesWanted(wanted);
+                case BulkFrame.HaveMap map -> onHaveMap(map);
+                case BulkFrame.Upstream upstream -> onUpstream(upstream);
+                case BulkFrame.Stopped stopped -> onStopped(stopped);
+                case BulkFrame.PureRelay _ -> onPureRelay();
+                case BulkFrame.End end -> onEnd(end);
+            };
+        }
+
+        private Optional<String> onHaveMap(BulkFrame.HaveMap frame) {
             if (!state.header.allowsBitmapSizes(frame.chunks(), frame.pages())) {
                 return Optional.of("a have-map of " + frame.chunks().size() + " chunks and "
                         + frame.pages().size() + " pages for a file of " + state.header.chunkCount() + " and "
@@ -74,8 +92,7 @@ final class BulkFrameHandler {
             return inFile;
         }
 
-        @Override
-        public Optional<String> have(BulkFrame.Have frame) {
+        private Optional<String> onHave(BulkFrame.Have frame) {
             if (frame.first() < 0 || frame.first() > frame.last() || !state.header.allowsChunk(frame.last())) {
                 return Optional.of("it announced the chunks " + frame.first() + ".." + frame.last() + " of "
                         + state.header.chunkCount());
@@ -87,8 +104,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> haveList(BulkFrame.HaveList frame) {
+        private Optional<String> onHaveList(BulkFrame.HaveList frame) {
             for (int index : frame.indexes()) {
                 if (index < state.header.chunkCount()) {
                     recordPeerHas(index);
@@ -106,8 +122,7 @@ final class BulkFrameHandler {
             }
         }
 
-        @Override
-        public Optional<String> status(BulkFrame.Status frame) {
+        private Optional<String> onStatus(BulkFrame.Status frame) {
             // Load matters only within a site. A remote peer may still report its load, if it believes that it is in
             // this site.
             link.status = link.canExchangePulls ? frame : BulkFrame.Status.withoutLoad(frame.lossy());
@@ -116,8 +131,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> pull(BulkFrame.Pull frame) {
+        private Optional<String> onPull(BulkFrame.Pull frame) {
             int queuedMax = 2 * PullWindow.SIZE_MAX;
             if (link.pullQueue.size() + frame.indexes().size() > queuedMax) {
                 return Optional.of("it has more than " + queuedMax + " pulls outstanding");
@@ -128,8 +142,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> decline(BulkFrame.Decline frame) {
+        private Optional<String> onDecline(BulkFrame.Decline frame) {
             for (int index : frame.indexes()) {
                 if (link.pulls.recordDecline(index, state.nowNanos)) {
                     state.puller.declined(index);
@@ -144,8 +157,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> upstream(BulkFrame.Upstream frame) {
+        private Optional<String> onUpstream(BulkFrame.Upstream frame) {
             link.downstream.setPushedStripes(frame.stripes());
             link.lastSentNanos = state.nowNanos;
             if (frame.stripes().isEmpty()) {
@@ -154,8 +166,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> stopped(BulkFrame.Stopped frame) {
+        private Optional<String> onStopped(BulkFrame.Stopped frame) {
             if (link.unconfirmedStops == 0) {
                 return Optional.of("it sent an unsolicited Stopped frame");
             }
@@ -169,8 +180,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> grant(BulkFrame.Grant frame) {
+        private Optional<String> onGrant(BulkFrame.Grant frame) {
             if (frame.bytes() < link.downstream.grantBytes()) {
                 return Optional.of(
                         "it reduced the credit from " + link.downstream.grantBytes() + " to " + frame.bytes());
@@ -183,8 +193,7 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> request(BulkFrame.Request frame) {
+        private Optional<String> onRequest(BulkFrame.Request frame) {
             List<Integer> indexes = frame.indexes();
             if (indexes.isEmpty() || indexes.size() > TransferSettings.REQUEST_WINDOW_MAX) {
                 return Optional.of("it requested " + indexes.size() + " chunks at once; the valid range is 1.."
@@ -211,8 +220,7 @@ final class BulkFrameHandler {
             }
         }
 
-        @Override
-        public Optional<String> pagesWanted(BulkFrame.PagesWanted frame) {
+        private Optional<String> onPagesWanted(BulkFrame.PagesWanted frame) {
             if (frame.end() < 1 || frame.end() > state.header.pageCount()) {
                 return Optional.of("it requested " + frame.end() + " pages of " + state.header.pageCount());
             }
@@ -220,14 +228,12 @@ final class BulkFrameHandler {
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> pureRelay(BulkFrame.PureRelay frame) {
+        private Optional<String> onPureRelay() {
             link.pureRelay = true;
             return Optional.empty();
         }
 
-        @Override
-        public Optional<String> end(BulkFrame.End frame) {
+        private Optional<String> onEnd(BulkFrame.End frame) {
             return state.isSource && !state.end.isKnown()
                     ? Optional.of("it announced the end of the stream before the source reached it")
                     : state.end.applyEndFrame(frame);

@@ -4,15 +4,8 @@ import java.util.Optional;
 
 /** A member's progress or result in a transfer. */
 public sealed interface MemberState {
-    <R> R accept(Visitor<R> visitor);
-
     /** The member has not reported on the transfer yet. */
-    record Waiting() implements MemberState {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.waiting(this);
-        }
-    }
+    record Waiting() implements MemberState {}
 
     /**
      * The member is receiving the file, or is its source.
@@ -24,11 +17,6 @@ public sealed interface MemberState {
     record Receiving(long verifiedBytes, Optional<Boolean> cutOff) implements MemberState {
         public Receiving(long verifiedBytes) {
             this(verifiedBytes, Optional.empty());
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.receiving(this);
         }
     }
 
@@ -54,11 +42,6 @@ public sealed interface MemberState {
         public Verified withSavings(SavedBytes savings) {
             return new Verified(hook, lackingBytes, Optional.of(savings));
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.verified(this);
-        }
     }
 
     /** Final: the member will not have the file. */
@@ -66,31 +49,16 @@ public sealed interface MemberState {
         public Failed {
             reason = UntrustedText.sanitiseReason(reason);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.failed(this);
-        }
     }
 
     /**
      * The member was evicted from the group's member list before it had the file. This state is final unless the member
      * returns.
      */
-    record Gone() implements MemberState {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.gone(this);
-        }
-    }
+    record Gone() implements MemberState {}
 
     /** The member left the group before it had the file. This state is final unless the member returns. */
-    record Left() implements MemberState {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.left(this);
-        }
-    }
+    record Left() implements MemberState {}
 
     /** Whether the member has a result, successful or not. */
     default boolean isFinal() {
@@ -102,19 +70,5 @@ public sealed interface MemberState {
         return isFinal()
                 && !(this instanceof Verified verified
                         && verified.hook().filter(run -> !run.over()).isPresent());
-    }
-
-    interface Visitor<R> {
-        R waiting(Waiting state);
-
-        R receiving(Receiving state);
-
-        R verified(Verified state);
-
-        R failed(Failed state);
-
-        R gone(Gone state);
-
-        R left(Left state);
     }
 }

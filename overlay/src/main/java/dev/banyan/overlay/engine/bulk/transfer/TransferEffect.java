@@ -9,33 +9,16 @@ import dev.banyan.tree.protocol.NodeId;
  * bytes of a received page or chunk.
  */
 public sealed interface TransferEffect {
-    void accept(Visitor visitor);
-
-    record SendFrame(int link, BulkFrame frame) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendFrame(this);
-        }
-    }
+    record SendFrame(int link, BulkFrame frame) implements TransferEffect {}
 
     /** Sends a digest page that this node holds. On each link, a page precedes the first of its chunks. */
-    record SendPage(int link, int page) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendPage(this);
-        }
-    }
+    record SendPage(int link, int page) implements TransferEffect {}
 
     /**
      * Sends a chunk from memory if possible, and otherwise from the file. The shell responds with {@link TransferCore#sendDone},
      * {@link TransferCore#compressedSendDone} or {@link TransferCore#sendFailed}.
      */
-    record SendChunk(int link, int index) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendChunk(this);
-        }
-    }
+    record SendChunk(int link, int index) implements TransferEffect {}
 
     /**
      * Compares the chunk's digest with the digest in its page. The shell responds with {@link
@@ -45,158 +28,73 @@ public sealed interface TransferEffect {
      *     TransferCore#chunkStored} or {@link TransferCore#storeFailed}. The bytes stay in memory until that response
      *     or {@link Forget}, and while a {@link SendChunk} of the chunk is pending.
      */
-    record Verify(int index, long handle, boolean store) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.verify(this);
-        }
-    }
+    record Verify(int index, long handle, boolean store) implements TransferEffect {}
 
     /** Releases a verified chunk that a {@link PureRelay} has kept in memory and no longer needs. */
-    record Forget(int index) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.forget(this);
-        }
-    }
+    record Forget(int index) implements TransferEffect {}
 
     /** Holds the received page until the transfer ends. */
-    record KeepPage(int page, long handle) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.keepPage(this);
-        }
-    }
+    record KeepPage(int page, long handle) implements TransferEffect {}
 
     /** Releases a received page or chunk without using it. */
-    record Drop(long handle, DropReason reason) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.drop(this);
-        }
-    }
+    record Drop(long handle, DropReason reason) implements TransferEffect {}
 
     /**
      * Source only: reads the chunks of the page and computes their digests. The shell responds with {@link
      * TransferCore#pageReady} or {@link TransferCore#sourceFailed}.
      */
-    record MakePage(int page) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.makePage(this);
-        }
-    }
+    record MakePage(int page) implements TransferEffect {}
 
     /**
      * Commits the file once all chunks and pages are present: checks its digest, syncs it and renames it. The shell
      * responds with {@link TransferCore#finished} or {@link TransferCore#finishFailed}.
      */
-    record Finish() implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.finish(this);
-        }
-    }
+    record Finish() implements TransferEffect {}
 
     /**
      * Closes and deletes the temporary file, because this node can no longer store its copy. Chunks that were not
      * written to the file stay in memory until {@link Forget}.
      */
-    record AbandonFile() implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.abandonFile(this);
-        }
-    }
+    record AbandonFile() implements TransferEffect {}
 
     /** Reports that the length of piped input is now known. The core has updated its header accordingly. */
-    record StreamEnds(BulkFrame.End end) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.streamEnds(this);
-        }
-    }
+    record StreamEnds(BulkFrame.End end) implements TransferEffect {}
 
     /** Closes a link, which the core has already removed. The reason is sent to the peer and logged. */
-    record CloseLink(int link, CloseCause cause, String reason) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.closeLink(this);
-        }
-    }
+    record CloseLink(int link, CloseCause cause, String reason) implements TransferEffect {}
 
     /** Reports that a link to a peer with the role {@code PARENT} is no longer needed, because both ends have the whole file. */
-    record LinkDone(int link) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkDone(this);
-        }
-    }
+    record LinkDone(int link) implements TransferEffect {}
 
     /**
      * Requests links to peers that can supply chunks, because this pure relay lacks chunks for its downstream peers. It
      * may have closed its earlier links after {@link LinkDone}, or may never have opened any.
      */
-    record LinksWanted() implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linksWanted(this);
-        }
-    }
+    record LinksWanted() implements TransferEffect {}
 
     /**
      * Reports this node's progress or result to the shell's listener. Progress is reported at most once per {@code
      * haveInterval}, and a final state at once.
      */
-    record Progressed(MemberState state) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.progressed(this);
-        }
-    }
+    record Progressed(MemberState state) implements TransferEffect {}
 
     /** Reports this node's data rates over the last window of at least a second, if it sent or received any data. */
-    record Measured(AccessRate rate) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.measured(this);
-        }
-    }
+    record Measured(AccessRate rate) implements TransferEffect {}
 
     /** Requests a slot under the cross-site limit. The shell responds with {@link TransferCore#slotGranted}. */
-    record SlotWanted(SiteSlot.Request request) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.slotWanted(this);
-        }
-    }
+    record SlotWanted(SiteSlot.Request request) implements TransferEffect {}
 
     /** Requests links to more members, because this node has begun to pull. It is emitted at most once. */
-    record PullPeersWanted() implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.pullPeersWanted(this);
-        }
-    }
+    record PullPeersWanted() implements TransferEffect {}
 
     /** Dials {@link ParallelLinks} to a peer to which one link is already open; at most once for each peer. */
-    record ParallelLinksWanted(NodeId peer) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.parallelLinksWanted(this);
-        }
-    }
+    record ParallelLinksWanted(NodeId peer) implements TransferEffect {}
 
     /**
      * Asks the shell why a link has unsent chunks. If the chunks are waiting for the network or for a rate limit, and
      * this node is not short of CPU time, the shell calls {@link TransferCore#pathLimited}.
      */
-    record CheckPath(int link) implements TransferEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.checkPath(this);
-        }
-    }
+    record CheckPath(int link) implements TransferEffect {}
 
     /** The reason for discarding a received page or chunk. */
     enum DropReason {
@@ -227,47 +125,5 @@ public sealed interface TransferEffect {
         public boolean isPeersFault() {
             return this == PROTOCOL_ERROR || this == BAD_CHUNKS;
         }
-    }
-
-    interface Visitor {
-        void sendFrame(SendFrame effect);
-
-        void sendPage(SendPage effect);
-
-        void sendChunk(SendChunk effect);
-
-        void verify(Verify effect);
-
-        void forget(Forget effect);
-
-        void keepPage(KeepPage effect);
-
-        void drop(Drop effect);
-
-        void makePage(MakePage effect);
-
-        void finish(Finish effect);
-
-        void abandonFile(AbandonFile effect);
-
-        void streamEnds(StreamEnds effect);
-
-        void closeLink(CloseLink effect);
-
-        void linkDone(LinkDone effect);
-
-        void linksWanted(LinksWanted effect);
-
-        void progressed(Progressed effect);
-
-        void measured(Measured effect);
-
-        void slotWanted(SlotWanted effect);
-
-        void pullPeersWanted(PullPeersWanted effect);
-
-        void parallelLinksWanted(ParallelLinksWanted effect);
-
-        void checkPath(CheckPath effect);
     }
 }

@@ -8,11 +8,9 @@ import java.util.Optional;
  * fields when it decodes a header.
  *
  * <p>The default methods describe a single file. Code that needs a different implementation for each kind, such as a
- * source or a sink, selects it once with a {@link Visitor}.
+ * source or a sink, selects it once with an exhaustive switch.
  */
 public sealed interface TransferKind {
-    <R> R accept(Visitor<R> visitor);
-
     /** Returns the sender's clock reading for the {@link ReleaseStamp}; 0 if transfers of this kind are not ordered. */
     default long sentMillis() {
         return 0;
@@ -94,19 +92,10 @@ public sealed interface TransferKind {
     record File(long sentMillis) implements TransferKind {
         /** A file whose {@link #sentMillis} is 0, so that it is not ordered relative to other transfers. */
         public static final File UNORDERED = new File(0);
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.file(this);
-        }
     }
 
     /** Piped input of at most {@code bytesMax} bytes. */
     record Piped(long bytesMax, long sentMillis) implements TransferKind {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.piped(this);
-        }
 
         @Override
         public boolean isCompleteAtStart() {
@@ -143,11 +132,6 @@ public sealed interface TransferKind {
         /** Returns the header's kind, which must be {@code Fetched}. */
         public static Fetched of(TransferHeader header) {
             return (Fetched) header.kind();
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.fetched(this);
         }
 
         @Override
@@ -216,22 +200,13 @@ public sealed interface TransferKind {
     }
 
     /** A version of a directory that becomes current on each recipient. */
-    record Release(DirectoryHeader directory, long sentMillis) implements Directory {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.release(this);
-        }
-    }
+    record Release(DirectoryHeader directory, long sentMillis) implements Directory {}
 
     /**
      * A version of a directory that is sent to a member that needs it for a deployment or a rollback. The member stores
      * the version without making it current.
      */
     record Supply(DirectoryHeader directory) implements Directory {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.supply(this);
-        }
 
         @Override
         public boolean isRequestedCopy() {
@@ -263,11 +238,6 @@ public sealed interface TransferKind {
         @Override
         public boolean isRollback() {
             return true;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.rollback(this);
         }
     }
 
@@ -305,11 +275,6 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.dryRun(this);
-        }
-
-        @Override
         public boolean sendsChunks() {
             return false;
         }
@@ -324,21 +289,5 @@ public sealed interface TransferKind {
             String realName = fileName.startsWith(NAME_PREFIX) ? fileName.substring(NAME_PREFIX.length()) : "";
             realKind().validate(TransferHeader.requireFileName(realName), fileBytes);
         }
-    }
-
-    interface Visitor<R> {
-        R file(File kind);
-
-        R piped(Piped kind);
-
-        R fetched(Fetched kind);
-
-        R release(Release kind);
-
-        R supply(Supply kind);
-
-        R rollback(Rollback kind);
-
-        R dryRun(DryRun kind);
     }
 }

@@ -158,14 +158,11 @@ public final class RecordCore {
         if (peer == null) {
             return;
         }
-        if (message instanceof RecordMessage.Summary summary) {
-            onSummary(link, peer, summary.digest());
-        } else if (message instanceof RecordMessage.Offer offer) {
-            onOffer(nowNanos, link, peer, offer);
-        } else if (message instanceof RecordMessage.Answer answer) {
-            onAnswer(nowNanos, link, peer, answer.verdicts());
-        } else if (message instanceof RecordMessage.Delivery delivery) {
-            onDelivery(nowNanos, peer, delivery.record());
+        switch (message) {
+            case RecordMessage.Summary summary -> onSummary(link, peer, summary.digest());
+            case RecordMessage.Offer offer -> onOffer(nowNanos, link, peer, offer);
+            case RecordMessage.Answer answer -> onAnswer(nowNanos, link, peer, answer.verdicts());
+            case RecordMessage.Delivery delivery -> onDelivery(nowNanos, peer, delivery.record());
         }
         advance(link, peer);
     }

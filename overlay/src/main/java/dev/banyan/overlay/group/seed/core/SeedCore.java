@@ -168,35 +168,38 @@ public final class SeedCore {
 
     /** A message has arrived from a node whose name the link has verified. */
     public void received(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage message) {
-        if (message instanceof SeedMessage.Introduce request) {
-            onIntroduceRequest(nowNanos, from, endpoints, request);
-        } else if (message instanceof SeedMessage.DialBack) {
-            if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
-                actions.dialBack(from);
+        switch (message) {
+            case SeedMessage.Introduce request -> onIntroduceRequest(nowNanos, from, endpoints, request);
+            case SeedMessage.DialBack _ -> {
+                if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
+                    actions.dialBack(from);
+                }
             }
-        } else if (message instanceof SeedMessage.Check check) {
-            actions.respond(
-                    from,
-                    cluster.flatMap(CoreCluster::edgeRefusalReason)
-                            .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
-                            .orElseGet(() -> introduction(check.sequence(), List.of(), endpoints)));
-        } else if (message instanceof SeedMessage.Introduction response) {
-            onIntroduction(nowNanos, from, endpoints, response);
-        } else if (message instanceof SeedMessage.RetryLater response) {
-            watch.seedOf(response.sequence())
-                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
-            searches.values()
-                    .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
-                        boolean busy = response.reason().isEmpty();
-                        obstacles.failed(
-                                nowNanos,
-                                address,
-                                busy ? "busy" : response.reason(),
-                                busy ? SeedFailure.SLOW : SeedFailure.DEFERRED);
-                        search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
-                    }));
+            case SeedMessage.Check check ->
+                actions.respond(
+                        from,
+                        cluster.flatMap(CoreCluster::edgeRefusalReason)
+                                .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
+                                .orElseGet(() -> introduction(check.sequence(), List.of(), endpoints)));
+            case SeedMessage.Introduction response -> onIntroduction(nowNanos, from, endpoints, response);
+            case SeedMessage.RetryLater response -> onRetryLater(nowNanos, response);
         }
         tick(nowNanos);
+    }
+
+    private void onRetryLater(long nowNanos, SeedMessage.RetryLater response) {
+        watch.seedOf(response.sequence())
+                .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
+        searches.values()
+                .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
+                    boolean busy = response.reason().isEmpty();
+                    obstacles.failed(
+                            nowNanos,
+                            address,
+                            busy ? "busy" : response.reason(),
+                            busy ? SeedFailure.SLOW : SeedFailure.DEFERRED);
+                    search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
+                }));
     }
 
     private void onIntroduction(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
