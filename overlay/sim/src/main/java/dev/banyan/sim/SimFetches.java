@@ -129,10 +129,20 @@ public final class SimFetches {
     }
 
     private void apply(List<FetchEffect> effects) {
-        EffectRunner runner = new EffectRunner();
-        effects.forEach(effect -> effect.accept(runner));
+        List<TransferCoordinator.Call> calls = new ArrayList<>();
+        for (FetchEffect effect : effects) {
+            switch (effect) {
+                case FetchEffect.TellCoordinator tell -> calls.add(tell.call());
+                case FetchEffect.StartDownload start -> startDownload(start);
+                case FetchEffect.StopDownload stop -> downloads.remove(stop.key());
+                case FetchEffect.ServeCached serve -> serveCached(serve);
+                case FetchEffect.Fail fail -> fail(fail);
+                case FetchEffect.Forget _ -> {} // a simulated download holds no resources
+                case FetchEffect.Wake wake -> shell.after(wake.delayNanos(), () -> apply(core.tick(shell.now())));
+            }
+        }
         // Defer the calls to the transfer coordinator, which is not reentrant and may have triggered this method.
-        runner.calls.forEach(call -> shell.after(0, () -> transfers.callCoordinator(call)));
+        calls.forEach(call -> shell.after(0, () -> transfers.callCoordinator(call)));
     }
 
     private TransferHeader header(OriginFetch fetch) {
@@ -175,54 +185,28 @@ public final class SimFetches {
         });
     }
 
-    private final class EffectRunner implements FetchEffect.Visitor {
-        final List<TransferCoordinator.Call> calls = new ArrayList<>();
-
-        @Override
-        public void tellCoordinator(FetchEffect.TellCoordinator effect) {
-            calls.add(effect.call());
-        }
-
-        @Override
-        public void startDownload(FetchEffect.StartDownload effect) {
-            TransferHeader header = header(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
-            downloads.put(effect.key(), header);
-            origin.downloadStarted();
-            shell.after(0, () -> {
-                if (core.isOwnDownload(header)) {
-                    announce(header);
-                    downloadNext(header);
-                }
-            });
-        }
-
-        @Override
-        public void stopDownload(FetchEffect.StopDownload effect) {
-            downloads.remove(effect.key());
-        }
-
-        @Override
-        public void serveCached(FetchEffect.ServeCached effect) {
-            if (cached.contains(effect.key())) {
-                sendCached(new OriginFetch(effect.key(), effect.grant()));
+    private void startDownload(FetchEffect.StartDownload effect) {
+        TransferHeader header = header(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
+        downloads.put(effect.key(), header);
+        origin.downloadStarted();
+        shell.after(0, () -> {
+            if (core.isOwnDownload(header)) {
+                announce(header);
+                downloadNext(header);
             }
+        });
+    }
+
+    private void serveCached(FetchEffect.ServeCached effect) {
+        if (cached.contains(effect.key())) {
+            sendCached(new OriginFetch(effect.key(), effect.grant()));
         }
+    }
 
-        @Override
-        public void fail(FetchEffect.Fail effect) {
-            FetchRequest request = pendingRequests.remove(effect.key());
-            if (request != null && effect.fallback() == Fallback.REJOIN) {
-                shell.after(0, () -> request(request));
-            }
-        }
-
-        /** Does nothing, because a simulated download holds no resources. */
-        @Override
-        public void forget(FetchEffect.Forget effect) {}
-
-        @Override
-        public void wake(FetchEffect.Wake effect) {
-            shell.after(effect.delayNanos(), () -> apply(core.tick(shell.now())));
+    private void fail(FetchEffect.Fail effect) {
+        FetchRequest request = pendingRequests.remove(effect.key());
+        if (request != null && effect.fallback() == Fallback.REJOIN) {
+            shell.after(0, () -> request(request));
         }
     }
 }

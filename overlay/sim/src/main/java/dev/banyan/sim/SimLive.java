@@ -192,33 +192,38 @@ public final class SimLive {
     }
 
     void command(Command command) {
-        if (command instanceof Command.Open open) {
-            publishers.put(open.stream(), new SimPublisher(open.stream()));
-            logs.begin(open.stream(), 0);
-            tell((core, now) -> core.publisherOpened(now, open.stream()));
-        } else if (command instanceof Command.Publish publish) {
-            publish(publish);
-        } else if (command instanceof Command.Close close) {
-            SimPublisher publisher = publishers.get(close.stream());
-            if (publisher != null) {
-                publisher.closing = true;
-                writeToLog(publisher);
+        switch (command) {
+            case Command.Open open -> {
+                publishers.put(open.stream(), new SimPublisher(open.stream()));
+                logs.begin(open.stream(), 0);
+                tell((core, now) -> core.publisherOpened(now, open.stream()));
             }
-        } else if (command instanceof Command.Subscribe subscribe) {
-            apps.put(
-                    subscribe.number(),
-                    new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
-            tell((core, now) ->
-                    core.subscribed(now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
-            tell((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
-        } else if (command instanceof Command.Unsubscribe unsubscribe) {
-            apps.remove(unsubscribe.number());
-            tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
-        } else if (command instanceof Command.Pace pace) {
-            SubscribingApp app = apps.get(pace.number());
-            if (app != null) {
-                app.bytesPerSecond = pace.bytesPerSecond();
-                consume(app);
+            case Command.Publish publish -> publish(publish);
+            case Command.Close close -> {
+                SimPublisher publisher = publishers.get(close.stream());
+                if (publisher != null) {
+                    publisher.closing = true;
+                    writeToLog(publisher);
+                }
+            }
+            case Command.Subscribe subscribe -> {
+                apps.put(
+                        subscribe.number(),
+                        new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
+                tell((core, now) -> core.subscribed(
+                        now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
+                tell((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
+            }
+            case Command.Unsubscribe unsubscribe -> {
+                apps.remove(unsubscribe.number());
+                tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
+            }
+            case Command.Pace pace -> {
+                SubscribingApp app = apps.get(pace.number());
+                if (app != null) {
+                    app.bytesPerSecond = pace.bytesPerSecond();
+                    consume(app);
+                }
             }
         }
     }

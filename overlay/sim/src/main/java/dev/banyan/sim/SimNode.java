@@ -79,7 +79,6 @@ public final class SimNode implements SimProcess {
     private final SimLinks links;
     private final SimTransfers transfers;
     private final GroupCore group;
-    private final EventHandler events = new EventHandler();
     private final List<NodeId> contacts;
     /** Null in a group without edge nodes. */
     private final @Nullable SimSeeds seeds;
@@ -241,12 +240,7 @@ public final class SimNode implements SimProcess {
     @Override
     public List<SimEffect> handle(long nowNanos, SimEvent event) {
         shell.setNow(nowNanos);
-        if (event instanceof SimEvent.Datagram datagram) {
-            // Fast path: nearly all events are datagrams, and the visitor would cost another indirection.
-            received(datagram);
-        } else {
-            event.accept(events);
-        }
+        dispatch(event);
         tree.tick();
         links.tick();
         if (group.nextWakeNanos() <= nowNanos) {
@@ -275,6 +269,27 @@ public final class SimNode implements SimProcess {
     /** Whether the last event may have changed this node's parent, children or root. */
     boolean mayHaveChangedTree() {
         return mayHaveMoved;
+    }
+
+    /** The most frequent kinds of event come first. */
+    private void dispatch(SimEvent event) {
+        switch (event) {
+            case SimEvent.Datagram datagram -> received(datagram);
+            case SimEvent.Wake _ -> {}
+            case SimEvent.LinkMessage message -> linkMessage(message);
+            case SimEvent.Started _ -> start();
+            case SimEvent.LinkRequested request -> linkRequested(request);
+            case SimEvent.LinkOpened opened -> linkOpened(opened);
+            case SimEvent.LinkRefused refused ->
+                linkEnded(
+                        refused.link(),
+                        "refused: " + refused.reason(),
+                        false,
+                        !refused.reason().equals(SimFirewall.BLOCKED));
+            case SimEvent.LinkClosed closed -> linkEnded(closed.link(), closed.cause(), closed.processGone(), false);
+            case SimEvent.LinkDrained drained -> linkDrained(drained);
+            case SimEvent.Command command -> execute(command);
+        }
     }
 
     private void received(SimEvent.Datagram datagram) {
@@ -315,134 +330,93 @@ public final class SimNode implements SimProcess {
         shared.beacons().stoppedFollowing(this);
     }
 
-    private final class EventHandler implements SimEvent.Visitor<Boolean> {
-        @Override
-        public Boolean started(SimEvent.Started event) {
-            if (seeds != null) {
-                group.register(shell.now());
-                seeds.start();
+    private void start() {
+        if (seeds != null) {
+            group.register(shell.now());
+            seeds.start();
+        }
+        if (!contacts.isEmpty()) {
+            group.contacts(shell.now(), contacts);
+        }
+    }
+
+    private void linkRequested(SimEvent.LinkRequested event) {
+        SimWire.Hello hello = (SimWire.Hello) event.hello();
+        if (!hello.to().isDialable()) {
+            throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
+        } else if (firewall != null && !firewall.acceptsDial(SimNames.index(hello.from()))) {
+            if (firewall.failsDialsFast()) {
+                shell.refuse(event.link(), SimFirewall.BLOCKED);
             }
-            if (!contacts.isEmpty()) {
-                group.contacts(shell.now(), contacts);
+        } else if (!hello.to().equals(shell.id)) {
+            shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
+        } else if (hello.kind() instanceof LinkKind.Tree kind) {
+            tree.linkRequested(event.link(), hello, kind);
+        } else if (hello.kind() instanceof LinkKind.Bulk kind) {
+            transfers.linkRequested(event.link(), hello.from(), kind);
+        } else {
+            shell.refuse(event.link(), "unsupported link kind");
+        }
+    }
+
+    private void linkOpened(SimEvent.LinkOpened event) {
+        if (!tree.opened(event.link())) {
+            transfers.dialSucceeded(event.link());
+        }
+    }
+
+    private void linkEnded(long link, String cause, boolean processGone, boolean refused) {
+        if (!tree.closed(link, cause, processGone)) {
+            transfers.closed(link, processGone, refused);
+        }
+    }
+
+    private void linkMessage(SimEvent.LinkMessage event) {
+        links.received(event.link());
+        int number = tree.linkNumber(event.link());
+        if (event.message() instanceof SimWire.Ping ping) {
+            links.pingReceived(event.link(), ping);
+        } else if (number == 0) {
+            transfers.received(event.link(), event.message());
+        } else if (event.message() instanceof TreeMessage message) {
+            group.received(shell.now(), number, message);
+        } else if (event.message() instanceof SimWire.Directory directory) {
+            shared.traffic().get().message(shell.id, directory.message());
+            group.received(shell.now(), number, directory.message());
+        } else if (event.message() instanceof SimWire.State state) {
+            group.received(shell.now(), number, state.message());
+        } else {
+            live().received(number, (SimWire) event.message());
+        }
+    }
+
+    private void linkDrained(SimEvent.LinkDrained event) {
+        tree.drained(event.link(), event.unsentBytes());
+        transfers.drained(event.link(), event.unsentBytes());
+        if (live != null) {
+            live.drained(event.link(), event.unsentBytes());
+        }
+    }
+
+    private void execute(SimEvent.Command event) {
+        switch (event.command()) {
+            case Input.LeaveRequested _ -> group.leave(shell.now());
+            case Input.ContactsChanged changed -> group.contacts(shell.now(), changed.oldestFirst());
+            case Input.Received received -> group.mailReceived(shell.now(), received.from(), received.message());
+            case SendFile file ->
+                transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
+            case LimitCrossSite limit -> group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
+            case SendStream stream -> transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
+            case PutValue put -> {
+                long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
+                group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
+                    throw new IllegalStateException(why);
+                });
             }
-            return true;
-        }
-
-        @Override
-        public Boolean datagram(SimEvent.Datagram event) {
-            received(event);
-            return true;
-        }
-
-        @Override
-        public Boolean linkRequested(SimEvent.LinkRequested event) {
-            SimWire.Hello hello = (SimWire.Hello) event.hello();
-            if (!hello.to().isDialable()) {
-                throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
-            } else if (firewall != null && !firewall.acceptsDial(SimNames.index(hello.from()))) {
-                if (firewall.failsDialsFast()) {
-                    shell.refuse(event.link(), SimFirewall.BLOCKED);
-                }
-            } else if (!hello.to().equals(shell.id)) {
-                shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
-            } else if (hello.kind() instanceof LinkKind.Tree kind) {
-                tree.linkRequested(event.link(), hello, kind);
-            } else if (hello.kind() instanceof LinkKind.Bulk kind) {
-                transfers.linkRequested(event.link(), hello.from(), kind);
-            } else {
-                shell.refuse(event.link(), "unsupported link kind");
-            }
-            return true;
-        }
-
-        @Override
-        public Boolean linkOpened(SimEvent.LinkOpened event) {
-            if (!tree.opened(event.link())) {
-                transfers.dialSucceeded(event.link());
-            }
-            return true;
-        }
-
-        @Override
-        public Boolean linkRefused(SimEvent.LinkRefused event) {
-            linkEnded(
-                    event.link(),
-                    "refused: " + event.reason(),
-                    false,
-                    !event.reason().equals(SimFirewall.BLOCKED));
-            return true;
-        }
-
-        @Override
-        public Boolean linkClosed(SimEvent.LinkClosed event) {
-            linkEnded(event.link(), event.cause(), event.processGone(), false);
-            return true;
-        }
-
-        private void linkEnded(long link, String cause, boolean processGone, boolean refused) {
-            if (!tree.closed(link, cause, processGone)) {
-                transfers.closed(link, processGone, refused);
-            }
-        }
-
-        @Override
-        public Boolean linkMessage(SimEvent.LinkMessage event) {
-            links.received(event.link());
-            int number = tree.linkNumber(event.link());
-            if (event.message() instanceof SimWire.Ping ping) {
-                links.pingReceived(event.link(), ping);
-            } else if (number == 0) {
-                transfers.received(event.link(), event.message());
-            } else if (event.message() instanceof TreeMessage message) {
-                group.received(shell.now(), number, message);
-            } else if (event.message() instanceof SimWire.Directory directory) {
-                shared.traffic().get().message(shell.id, directory.message());
-                group.received(shell.now(), number, directory.message());
-            } else if (event.message() instanceof SimWire.State state) {
-                group.received(shell.now(), number, state.message());
-            } else {
-                live().received(number, (SimWire) event.message());
-            }
-            return true;
-        }
-
-        @Override
-        public Boolean linkDrained(SimEvent.LinkDrained event) {
-            tree.drained(event.link(), event.unsentBytes());
-            transfers.drained(event.link(), event.unsentBytes());
-            if (live != null) {
-                live.drained(event.link(), event.unsentBytes());
-            }
-            return true;
-        }
-
-        @Override
-        public Boolean wake(SimEvent.Wake event) {
-            return true;
-        }
-
-        @Override
-        public Boolean command(SimEvent.Command event) {
-            switch (event.command()) {
-                case Input.LeaveRequested _ -> group.leave(shell.now());
-                case Input.ContactsChanged changed -> group.contacts(shell.now(), changed.oldestFirst());
-                case Input.Received received -> group.mailReceived(shell.now(), received.from(), received.message());
-                case SendFile file ->
-                    transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
-                case LimitCrossSite limit -> group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
-                case SendStream stream -> transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
-                case PutValue put -> {
-                    long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
-                    group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
-                        throw new IllegalStateException(why);
-                    });
-                }
-                case Ask ask -> group.ask(shell.now(), ask.question(), ask.members());
-                case WantContent content -> transfers.fetches().clientRequested(content.key(), content.forAll());
-                case SimLive.Command command -> live().command(command);
-                default -> throw new IllegalArgumentException("unknown command " + event.command());
-            }
-            return true;
+            case Ask ask -> group.ask(shell.now(), ask.question(), ask.members());
+            case WantContent content -> transfers.fetches().clientRequested(content.key(), content.forAll());
+            case SimLive.Command command -> live().command(command);
+            default -> throw new IllegalArgumentException("unknown command " + event.command());
         }
     }
 }

@@ -12,7 +12,6 @@ import dev.banyan.overlay.group.core.TreeBacklog;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
-import dev.banyan.tree.protocol.BuilderEffects;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -91,7 +90,6 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
      */
     private final long lowWaterBytes;
 
-    private final BuilderEffectRunner builderEffects = new BuilderEffectRunner();
     private final TreeMap<NodeId, Long> pendingLinkByPeer = new TreeMap<>();
     /** The tree links. There are few, so each message uses a linear search. */
     private final List<TreeLink> links = new ArrayList<>(4);
@@ -121,7 +119,17 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     void runBuilder(Input input) {
         List<Effect> effects = builder.handle(shell.now(), input);
         for (int i = 0; i < effects.size(); i++) {
-            effects.get(i).accept(builderEffects);
+            execute(effects.get(i));
+        }
+    }
+
+    private void execute(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> sendMail(send.to(), send.message());
+            case Effect.OfferCandidates offer -> node.group().setCandidates(shell.now(), offer.nearestFirst());
+            case Effect.Emit emit -> treeChanged(emit.event());
+            case Effect.SendOnLink _, Effect.OpenLink _, Effect.AcceptLink _, Effect.RefuseLink _, Effect.CloseLink _ ->
+                throw new IllegalStateException("a tree builder has no links, but requested " + effect);
         }
     }
 
@@ -479,22 +487,5 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void resultsTimedOut(List<TransferId> transfers) {
         // Ignored; tests inspect the results on the nodes that sent the files.
-    }
-
-    private final class BuilderEffectRunner extends BuilderEffects {
-        @Override
-        public void send(Effect.Send effect) {
-            sendMail(effect.to(), effect.message());
-        }
-
-        @Override
-        public void offerCandidates(Effect.OfferCandidates effect) {
-            node.group().setCandidates(shell.now(), effect.nearestFirst());
-        }
-
-        @Override
-        public void emit(Effect.Emit effect) {
-            treeChanged(effect.event());
-        }
     }
 }

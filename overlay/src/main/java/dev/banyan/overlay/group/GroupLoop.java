@@ -169,29 +169,14 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     /** Accepts or refuses a link that a peer has dialled. Any thread. */
     void offered(OfferedLink offered) {
-        offered.hello().kind().accept(new LinkKind.Visitor<Boolean>() {
-            @Override
-            public Boolean tree(LinkKind.Tree kind) {
-                return runOnLoop(() -> ports.offered(offered, kind));
-            }
-
-            @Override
-            public Boolean bulk(LinkKind.Bulk kind) {
-                return runOnLoop(() -> transfers.offered(offered, kind.transferId()));
-            }
-
-            @Override
-            public Boolean mail(LinkKind.Mail kind) {
+        switch (offered.hello().kind()) {
+            case LinkKind.Tree tree -> runOnLoop(() -> ports.offered(offered, tree));
+            case LinkKind.Bulk bulk -> runOnLoop(() -> transfers.offered(offered, bulk.transferId()));
+            case LinkKind.Mail _ ->
                 offered.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group", List.of());
-                return true;
-            }
-
-            @Override
-            public Boolean repair(LinkKind.Repair kind) {
+            case LinkKind.Repair _ ->
                 offered.refuse(LinkReason.OTHER, "this version does not support repair links", List.of());
-                return true;
-            }
-        });
+        }
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.banyan.tree.actor;
 
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
-import dev.banyan.tree.protocol.BuilderEffects;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -54,7 +53,6 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
 
     private final Wiring wiring;
     private final TimerScheduler<Command> timers;
-    private final EffectRunner runner = new EffectRunner();
     private long wakeNanos = Long.MAX_VALUE;
 
     private TreeBuilder(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
@@ -101,7 +99,7 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     }
 
     private Behavior<Command> step(Input input) {
-        wiring.core().handle(wiring.nanoClock().getAsLong(), input).forEach(effect -> effect.accept(runner));
+        wiring.core().handle(wiring.nanoClock().getAsLong(), input).forEach(this::execute);
         scheduleWake();
         return this;
     }
@@ -115,20 +113,13 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
         }
     }
 
-    private final class EffectRunner extends BuilderEffects {
-        @Override
-        public void send(Effect.Send effect) {
-            wiring.post().send(new TreeMail(wiring.self(), effect.to(), effect.message()));
-        }
-
-        @Override
-        public void offerCandidates(Effect.OfferCandidates effect) {
-            wiring.group().candidatesChanged(effect.nearestFirst());
-        }
-
-        @Override
-        public void emit(Effect.Emit effect) {
-            wiring.group().eventOccurred(effect.event());
+    private void execute(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> wiring.post().send(new TreeMail(wiring.self(), send.to(), send.message()));
+            case Effect.OfferCandidates offer -> wiring.group().candidatesChanged(offer.nearestFirst());
+            case Effect.Emit emit -> wiring.group().eventOccurred(emit.event());
+            case Effect.SendOnLink _, Effect.OpenLink _, Effect.AcceptLink _, Effect.RefuseLink _, Effect.CloseLink _ ->
+                throw new IllegalStateException("a tree builder has no links, but requested " + effect);
         }
     }
 }

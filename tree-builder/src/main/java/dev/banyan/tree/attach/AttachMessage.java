@@ -16,9 +16,6 @@ import java.util.Optional;
  * an {@link AttachRequest} may be sent in the handshake of a new link, and is then accepted on that link.
  */
 public sealed interface AttachMessage extends TreeMessage {
-    /** Dispatches on the kind of message. */
-    void accept(Visitor visitor);
-
     /** The reason why a node refuses an attach request. */
     enum Refusal {
         /** The requester is an ancestor of the refusing node, so accepting it would create a cycle. */
@@ -68,11 +65,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(sequence)
                     + WireBytes.of(natSite, Site::wireBytes);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.probeRequest(this);
-        }
     }
 
     /**
@@ -88,11 +80,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(sequence)
                     + position.wireBytes()
                     + WireBytes.of(localPeers, peers -> WireBytes.of(peers));
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.probeReply(this);
         }
     }
 
@@ -137,11 +124,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(offers, NodeId::wireBytes)
                     + WireBytes.of(lastResort, _ -> WireBytes.FLAG);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.attachRequest(this);
-        }
     }
 
     /**
@@ -158,11 +140,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(dataAddress)
                     + position.wireBytes();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.attachAccepted(this);
-        }
     }
 
     /** Responds that the sender is full, and lists its children, nearest first. */
@@ -178,11 +155,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + position.wireBytes()
                     + WireBytes.of(children, ChildHint::wireBytes);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.attachRedirected(this);
-        }
     }
 
     /** Refuses an attach request and states the reason. */
@@ -194,11 +166,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(refusal)
                     + position.wireBytes();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.attachRefused(this);
-        }
     }
 
     /** Releases a reservation that the requester no longer needs. */
@@ -206,11 +173,6 @@ public sealed interface AttachMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.AttachCancelled") + WireBytes.of(reservation);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.attachCancelled(this);
         }
     }
 
@@ -220,11 +182,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.RootProbe") + root.wireBytes();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.rootProbe(this);
-        }
     }
 
     /** Names the root that the sender follows, or a higher-ranked root that the sender has learned of. */
@@ -233,11 +190,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.RootReply") + root.wireBytes();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.rootReply(this);
-        }
     }
 
     /** Notifies the root's designated successor that the root is leaving. The successor takes over immediately. */
@@ -245,11 +197,6 @@ public sealed interface AttachMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.Abdicated") + WireBytes.of(sequence);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.abdicated(this);
         }
     }
 
@@ -268,11 +215,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(number)
                     + WireBytes.of(delayNanos)
                     + WireBytes.of(heldNanos);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.rootHeartbeat(this);
         }
     }
 
@@ -293,11 +235,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(successor, Member::wireBytes)
                     + WireBytes.of(path);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.ancestorPath(this);
-        }
     }
 
     /**
@@ -313,11 +250,6 @@ public sealed interface AttachMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.Adrift") + lost.wireBytes() + WireBytes.FLAG + WireBytes.of(searchingNanos);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.adrift(this);
         }
     }
 
@@ -347,11 +279,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + coordinate.wireBytes()
                     + WireBytes.of(subtreeSize, size -> WireBytes.of(size.intValue()));
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.report(this);
-        }
     }
 
     /** Assigns each child a new parent in case the sender fails. If child A is assigned to its sibling B, B's entry precedes A's. */
@@ -364,11 +291,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.RescuePlan") + WireBytes.of(assignments, Assignment::wireBytes);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.failoverPlan(this);
-        }
     }
 
     /** Asks a child to move below {@code target}, in order to free its slot. */
@@ -376,11 +298,6 @@ public sealed interface AttachMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.MoveRequested") + target.wireBytes();
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.moveRequested(this);
         }
     }
 
@@ -396,11 +313,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.VacateRequested") + promised.wireBytes();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.vacateRequested(this);
-        }
     }
 
     /** Announces that the sender is leaving the group. Its children follow the failover plan immediately. */
@@ -409,11 +321,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.Leaving") + WireBytes.FLAG;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.leaving(this);
-        }
     }
 
     /** Notifies the parent that the sender has moved to another parent or is leaving the group. */
@@ -421,11 +328,6 @@ public sealed interface AttachMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.Detached") + WireBytes.FLAG;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.detached(this);
         }
     }
 
@@ -456,11 +358,6 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(intervalNanos)
                     + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.pace(this);
-        }
     }
 
     /**
@@ -480,11 +377,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.Active") + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.active(this);
-        }
     }
 
     /**
@@ -497,57 +389,5 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.ReportAgain") + WireBytes.of(knownSize);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.reportAgain(this);
-        }
-    }
-
-    /** One method per kind of message. */
-    interface Visitor {
-        void probeRequest(ProbeRequest message);
-
-        void probeReply(ProbeReply message);
-
-        void attachRequest(AttachRequest message);
-
-        void attachAccepted(AttachAccepted message);
-
-        void attachRedirected(AttachRedirected message);
-
-        void attachRefused(AttachRefused message);
-
-        void attachCancelled(AttachCancelled message);
-
-        void rootProbe(RootProbe message);
-
-        void rootReply(RootReply message);
-
-        void abdicated(Abdicated message);
-
-        void rootHeartbeat(RootHeartbeat message);
-
-        void ancestorPath(AncestorPath message);
-
-        void adrift(Adrift message);
-
-        void report(Report message);
-
-        void failoverPlan(FailoverPlan message);
-
-        void moveRequested(MoveRequested message);
-
-        void vacateRequested(VacateRequested message);
-
-        void leaving(Leaving message);
-
-        void detached(Detached message);
-
-        void pace(Pace message);
-
-        void active(Active message);
-
-        void reportAgain(ReportAgain message);
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Dispatches each {@link Input} of an {@link Attachment} to the component that handles it. */
-final class InputDispatcher implements Input.Visitor {
+final class InputDispatcher {
     private final AttachParts parts;
     private final AttachContext context;
     private final PeerMessageHandler messages;
@@ -30,7 +30,29 @@ final class InputDispatcher implements Input.Visitor {
 
     void handle(Input input) {
         timersUnchanged = false;
-        input.accept(this);
+        // A switch tests its cases in order, so the most frequent come first.
+        switch (input) {
+            case Input.Received received -> received(received);
+            case Input.Tick _, Input.IdleChanged _ -> {}
+            case Input.RttMeasured measured -> rttMeasured(measured);
+            case Input.ContactsChanged changed -> contactsChanged(changed);
+            case Input.CandidatesOffered offered -> parts.table.recordCandidates(offered.nearestFirst());
+            case Input.LinkOffered offered -> linkOffered(offered);
+            case Input.LinkOpened opened -> linkOpened(opened);
+            case Input.LinkClosed closed -> linkClosed(closed);
+            case Input.LinkSuspected suspected -> linkSuspected(suspected);
+            case Input.LinkRecovered recovered -> linkRecovered(recovered);
+            case Input.MovesHeld moves -> {
+                parts.improvement.suspendMoves(moves.held());
+                parts.sites.setPaused(moves.held());
+            }
+            case Input.LeaveRequested _ -> leaveRequested();
+            case Input.Starved(boolean starved) -> parts.idle.setStarved(starved);
+            case Input.Activity activity -> parts.idle.recordLocalActivity(activity);
+            case Input.SiteLabelled labelled -> parts.sites.labelChanged(labelled.site());
+            case Input.Introduced introduced -> parts.treeSwitch.introduced(introduced.members());
+            case Input.NatTested tested -> parts.reachability.natTested(tested.publicAddress());
+        }
     }
 
     /** Whether the last input is known to have left all timers unchanged, so that they need not be recomputed. */
@@ -43,8 +65,7 @@ final class InputDispatcher implements Input.Visitor {
         return started;
     }
 
-    @Override
-    public void contactsChanged(Input.ContactsChanged input) {
+    private void contactsChanged(Input.ContactsChanged input) {
         parts.rootDuty.contacts(input.oldestFirst());
         if (!started) {
             started = true;
@@ -58,8 +79,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void received(Input.Received input) {
+    private void received(Input.Received input) {
         if (started && input.message() instanceof AttachMessage message) {
             timersUnchanged = messages.handle(input.from(), message);
         } else if (started && input.message() instanceof SiteMessage message) {
@@ -67,16 +87,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void tick(Input.Tick input) {}
-
-    @Override
-    public void candidatesOffered(Input.CandidatesOffered input) {
-        parts.table.recordCandidates(input.nearestFirst());
-    }
-
-    @Override
-    public void linkOffered(Input.LinkOffered input) {
+    private void linkOffered(Input.LinkOffered input) {
         NodeId peer = input.peer();
         boolean leaving = parts.departure.isLeaving();
         if (leaving || parts.place.pathContains(peer)) {
@@ -139,8 +150,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void linkOpened(Input.LinkOpened input) {
+    private void linkOpened(Input.LinkOpened input) {
         if (parts.search.tryAwaitAnswerOnLink(input.peer())) {
             return;
         }
@@ -152,8 +162,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void linkClosed(Input.LinkClosed input) {
+    private void linkClosed(Input.LinkClosed input) {
         NodeId peer = input.peer();
         if (input.processGone()) {
             parts.table.forget(peer);
@@ -177,8 +186,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void linkSuspected(Input.LinkSuspected input) {
+    private void linkSuspected(Input.LinkSuspected input) {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
             if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
@@ -190,8 +198,7 @@ final class InputDispatcher implements Input.Visitor {
         childSuspected(input.peer(), true);
     }
 
-    @Override
-    public void linkRecovered(Input.LinkRecovered input) {
+    private void linkRecovered(Input.LinkRecovered input) {
         if (parts.place.hasParent(input.peer()) && parts.search.isPersistent() && !parts.search.isMoving()) {
             parts.changes.parentRecovered("the link to the parent has recovered");
         }
@@ -210,8 +217,7 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void rttMeasured(Input.RttMeasured input) {
+    private void rttMeasured(Input.RttMeasured input) {
         if (input.rttNanos() <= 0) {
             return;
         }
@@ -225,45 +231,10 @@ final class InputDispatcher implements Input.Visitor {
         }
     }
 
-    @Override
-    public void movesHeld(Input.MovesHeld input) {
-        parts.improvement.suspendMoves(input.held());
-        parts.sites.setPaused(input.held());
-    }
-
-    @Override
-    public void leaveRequested(Input.LeaveRequested input) {
+    private void leaveRequested() {
         parts.departure.begin();
         if (!started) {
             parts.departure.end();
         }
-    }
-
-    @Override
-    public void starved(Input.Starved input) {
-        parts.idle.setStarved(input.starved());
-    }
-
-    @Override
-    public void activity(Input.Activity input) {
-        parts.idle.recordLocalActivity(input);
-    }
-
-    @Override
-    public void idleChanged(Input.IdleChanged input) {}
-
-    @Override
-    public void siteLabelled(Input.SiteLabelled input) {
-        parts.sites.labelChanged(input.site());
-    }
-
-    @Override
-    public void introduced(Input.Introduced input) {
-        parts.treeSwitch.introduced(input.members());
-    }
-
-    @Override
-    public void natTested(Input.NatTested input) {
-        parts.reachability.natTested(input.publicAddress());
     }
 }

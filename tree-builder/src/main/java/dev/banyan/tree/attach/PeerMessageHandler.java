@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Dispatches peer messages to the components of an {@link Attachment}, and ignores those that violate the protocol. */
-final class PeerMessageHandler implements AttachMessage.Visitor {
+final class PeerMessageHandler {
     /** A longer ancestor path is treated as a cycle. Far above the expected depth of log(N). */
     private static final int PATH_LIMIT = 128;
 
@@ -20,35 +20,55 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
 
     private final AttachParts parts;
     private final AttachContext context;
-    private NodeId from;
     private boolean timersUnchanged;
 
     PeerMessageHandler(AttachParts parts) {
         this.parts = parts;
         this.context = parts.context;
-        this.from = context.id();
     }
 
     /** Handles one message. Returns true if no timer needs to be recomputed, which happens only for probes and their replies. */
-    boolean handle(NodeId sender, AttachMessage message) {
-        from = sender;
+    boolean handle(NodeId from, AttachMessage message) {
         timersUnchanged = false;
-        if (context.id().isEdge() && !sender.isEdge() && parts.place.isRoot() && !parts.roster.contains(sender)) {
-            parts.reachability.heardOfOtherTree(sender, sender);
+        if (context.id().isEdge() && !from.isEdge() && parts.place.isRoot() && !parts.roster.contains(from)) {
+            parts.reachability.heardOfOtherTree(from, from);
         }
         boolean hadNoEffects = context.hasNoEffects();
-        message.accept(this);
+        // A switch tests its cases in order, so the most frequent come first.
+        switch (message) {
+            case AttachMessage.ProbeRequest request -> probeRequest(from, request);
+            case AttachMessage.ProbeReply reply -> probeReply(from, reply);
+            case AttachMessage.RootHeartbeat heartbeat -> rootHeartbeat(from, heartbeat);
+            case AttachMessage.Report report -> report(from, report);
+            case AttachMessage.AttachRequest request -> attachRequest(from, request);
+            case AttachMessage.AttachAccepted accepted ->
+                parts.search.onAccepted(from, accepted).ifPresent(parts.changes::attachedTo);
+            case AttachMessage.AttachRedirected redirected -> parts.search.onRedirected(from, redirected);
+            case AttachMessage.AttachRefused refused -> attachRefused(from, refused);
+            case AttachMessage.AttachCancelled cancelled -> parts.children.cancel(from, cancelled.reservation());
+            case AttachMessage.RootProbe probe -> rootProbe(from, probe);
+            case AttachMessage.RootReply reply -> parts.claims.heardOfRoot(reply.root(), from);
+            case AttachMessage.Abdicated _ -> parts.claims.rootAbdicated(from);
+            case AttachMessage.AncestorPath path -> ancestorPath(from, path);
+            case AttachMessage.Adrift adrift -> adrift(from, adrift);
+            case AttachMessage.FailoverPlan plan -> failoverPlan(from, plan);
+            case AttachMessage.MoveRequested request -> moveRequested(from, request);
+            case AttachMessage.VacateRequested request -> vacateRequested(from, request);
+            case AttachMessage.Leaving _ -> leaving(from);
+            case AttachMessage.Detached detached -> detached(from, detached);
+            case AttachMessage.Pace pace -> pace(from, pace);
+            case AttachMessage.ReportAgain request -> reportAgain(from, request);
+            case AttachMessage.Active active -> active(from, active);
+        }
         return timersUnchanged && hadNoEffects;
     }
 
-    @Override
-    public void probeRequest(AttachMessage.ProbeRequest message) {
+    private void probeRequest(NodeId from, AttachMessage.ProbeRequest message) {
         context.send(from, parts.admission.replyToProbe(from, message));
         timersUnchanged = true;
     }
 
-    @Override
-    public void probeReply(AttachMessage.ProbeReply message) {
+    private void probeReply(NodeId from, AttachMessage.ProbeReply message) {
         if (parts.linkSurvey.onReply(from, message)) {
             return;
         }
@@ -66,8 +86,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
                 && parts.treeSwitch.nextWakeNanos() == treeSwitchWakeNanos;
     }
 
-    @Override
-    public void attachRequest(AttachMessage.AttachRequest message) {
+    private void attachRequest(NodeId from, AttachMessage.AttachRequest message) {
         if (isValid(from, message)) {
             parts.admission.answer(from, message);
         }
@@ -79,18 +98,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
                 && request.child().id().equals(from);
     }
 
-    @Override
-    public void attachAccepted(AttachMessage.AttachAccepted message) {
-        parts.search.onAccepted(from, message).ifPresent(parts.changes::attachedTo);
-    }
-
-    @Override
-    public void attachRedirected(AttachMessage.AttachRedirected message) {
-        parts.search.onRedirected(from, message);
-    }
-
-    @Override
-    public void attachRefused(AttachMessage.AttachRefused message) {
+    private void attachRefused(NodeId from, AttachMessage.AttachRefused message) {
         if (message.refusal() == Refusal.BETTER_ROOT) {
             message.position().root().ifPresent(r -> parts.claims.heardOfRoot(r, from));
         }
@@ -101,13 +109,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void attachCancelled(AttachMessage.AttachCancelled message) {
-        parts.children.cancel(from, message.reservation());
-    }
-
-    @Override
-    public void rootProbe(AttachMessage.RootProbe message) {
+    private void rootProbe(NodeId from, AttachMessage.RootProbe message) {
         Member known = parts.place.root();
         if (known != null && parts.place.isAttached() && !known.id().equals(context.id())) {
             context.send(from, new AttachMessage.RootReply(known));
@@ -119,18 +121,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void rootReply(AttachMessage.RootReply message) {
-        parts.claims.heardOfRoot(message.root(), from);
-    }
-
-    @Override
-    public void abdicated(AttachMessage.Abdicated message) {
-        parts.claims.rootAbdicated(from);
-    }
-
-    @Override
-    public void rootHeartbeat(AttachMessage.RootHeartbeat message) {
+    private void rootHeartbeat(NodeId from, AttachMessage.RootHeartbeat message) {
         boolean wasAttached = parts.place.isAttached();
         if (parts.place.hasParent(from) && parts.place.recordBeacon(message)) {
             if (parts.search.hasCause(Cause.BEACON_LOST) && !parts.search.isMoving() && parts.place.isAttached()) {
@@ -142,16 +133,14 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void ancestorPath(AttachMessage.AncestorPath message) {
+    private void ancestorPath(NodeId from, AttachMessage.AncestorPath message) {
         if (!parts.place.hasParent(from)) {
             return;
         }
         if (message.path().contains(context.id()) || message.path().size() > PATH_LIMIT) {
-            NodeId parent = from;
-            context.addEffect(new Effect.CloseLink(parent, "cycle"));
+            context.addEffect(new Effect.CloseLink(from, "cycle"));
             parts.place.loseParent();
-            parts.changes.orphaned(parent, Cause.CYCLE, "cycle: this node is an ancestor of its parent", false);
+            parts.changes.orphaned(from, Cause.CYCLE, "cycle: this node is an ancestor of its parent", false);
             return;
         }
         Optional<NodeId> before = Optional.ofNullable(parts.place.root()).map(Member::id);
@@ -165,8 +154,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void adrift(AttachMessage.Adrift message) {
+    private void adrift(NodeId from, AttachMessage.Adrift message) {
         if (parts.place.hasParent(from) && message.searchingNanos() >= 0) {
             parts.place.recordAncestorSearch(message.searchingNanos());
             Member root = parts.place.root();
@@ -178,8 +166,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void report(AttachMessage.Report message) {
+    private void report(NodeId from, AttachMessage.Report message) {
         Child child = parts.children.get(from);
         if (child == null) {
             return;
@@ -203,22 +190,19 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         parts.failover.refresh();
     }
 
-    @Override
-    public void failoverPlan(AttachMessage.FailoverPlan message) {
+    private void failoverPlan(NodeId from, AttachMessage.FailoverPlan message) {
         if (parts.place.hasParent(from) && message.assignments().size() <= ASSIGNMENTS_MAX) {
             parts.failover.received(message.assignments());
         }
     }
 
-    @Override
-    public void moveRequested(AttachMessage.MoveRequested message) {
+    private void moveRequested(NodeId from, AttachMessage.MoveRequested message) {
         if (mayFollowAdviceOf(from) && !parts.roster.contains(message.target())) {
             parts.search.begin(Goal.advised(Cause.DISPLACED, Urgency.ORPHAN), List.of(message.target()));
         }
     }
 
-    @Override
-    public void vacateRequested(AttachMessage.VacateRequested message) {
+    private void vacateRequested(NodeId from, AttachMessage.VacateRequested message) {
         if (mayFollowAdviceOf(from)) {
             parts.improvement.promised(message.promised());
             parts.search.begin(Goal.once(Cause.EXCHANGED, Urgency.ORPHAN), List.of());
@@ -229,28 +213,24 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         return parts.place.hasParent(node) && !parts.search.isPersistent() && !parts.departure.isLeaving();
     }
 
-    @Override
-    public void leaving(AttachMessage.Leaving message) {
+    private void leaving(NodeId from) {
         if (parts.place.hasParent(from) && !parts.departure.isLeaving()) {
             parts.changes.parentLeaves();
         }
     }
 
-    @Override
-    public void detached(AttachMessage.Detached message) {
+    private void detached(NodeId from, AttachMessage.Detached message) {
         boolean left = message.leaving();
         parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
     }
 
-    @Override
-    public void pace(AttachMessage.Pace message) {
+    private void pace(NodeId from, AttachMessage.Pace message) {
         if (parts.place.hasParent(from)) {
             parts.idle.paceAnnounced(message);
         }
     }
 
-    @Override
-    public void reportAgain(AttachMessage.ReportAgain message) {
+    private void reportAgain(NodeId from, AttachMessage.ReportAgain message) {
         if (!parts.place.hasParent(from)) {
             return;
         }
@@ -263,8 +243,7 @@ final class PeerMessageHandler implements AttachMessage.Visitor {
         }
     }
 
-    @Override
-    public void active(AttachMessage.Active message) {
+    private void active(NodeId from, AttachMessage.Active message) {
         Child child = parts.children.get(from);
         if (child != null) {
             parts.idle.childReportedActivity(child, message);

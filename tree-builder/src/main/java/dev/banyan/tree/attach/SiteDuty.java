@@ -119,7 +119,66 @@ final class SiteDuty {
     }
 
     void received(NodeId from, SiteMessage message) {
-        message.accept(new MessageHandler(parts.place.hasParent(from), parts.children.get(from)));
+        handle(message, parts.place.hasParent(from), parts.children.get(from));
+    }
+
+    /** Handles a message from above or from {@code child}, and ignores it if it comes from the wrong direction. */
+    private void handle(SiteMessage message, boolean fromAbove, Children.@Nullable Child child) {
+        switch (message) {
+            case SiteMessage.ParentSite parent -> onParentSite(fromAbove, parent.site());
+            case SiteMessage.Advise advise -> onAdvise(fromAbove, advise);
+            case SiteMessage.Assign assign -> onAssign(fromAbove, assign);
+            case SiteMessage.Measure measure -> onMeasure(fromAbove, measure);
+            case SiteMessage.Links links -> onLinks(child, links);
+            case SiteMessage.Measured measured -> onMeasured(child, measured);
+        }
+    }
+
+    private void onParentSite(boolean fromAbove, Site site) {
+        if (fromAbove) {
+            parts.place.parentSite(site);
+            if (context.site().isNatSite() && site.isNatSite()) {
+                changeSite(site);
+            }
+        }
+    }
+
+    private void onAdvise(boolean fromAbove, SiteMessage.Advise message) {
+        if (fromAbove
+                && passDown(List.of(message.member()), _ -> message)
+                && !message.parents().isEmpty()) {
+            parts.improvement.followAdvice(message.parents());
+        }
+    }
+
+    private void onAssign(boolean fromAbove, SiteMessage.Assign message) {
+        boolean isForThisNode =
+                fromAbove && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
+        if (isForThisNode
+                && !context.site().isLabelled()
+                && !message.site().isLabelled()
+                && !context.self.isBehindNat()) {
+            changeSite(message.site());
+        }
+    }
+
+    private void onMeasure(boolean fromAbove, SiteMessage.Measure message) {
+        if (fromAbove && passDown(message.members(), below -> new SiteMessage.Measure(below, message.landmarks()))) {
+            parts.linkSurvey.measure(message.landmarks());
+        }
+    }
+
+    private void onLinks(Children.@Nullable Child child, SiteMessage.Links message) {
+        if (child != null) {
+            child.links = message;
+            parts.linkSurvey.markStale();
+        }
+    }
+
+    private void onMeasured(Children.@Nullable Child child, SiteMessage.Measured message) {
+        if (child != null && child.id().equals(parts.roster.via(message.member()))) {
+            forwardToRoot(message);
+        }
     }
 
     void forwardToRoot(SiteMessage.Measured message) {
@@ -171,8 +230,7 @@ final class SiteDuty {
         List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer() : List.of());
         List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
         messages.addAll(advice);
-        MessageHandler fromRoot = new MessageHandler(true, null);
-        messages.forEach(message -> message.accept(fromRoot));
+        messages.forEach(message -> handle(message, true, null));
         return inferenceDue || !advice.isEmpty();
     }
 
@@ -217,70 +275,5 @@ final class SiteDuty {
         }
         byChild.forEach((child, below) -> context.sendOnLink(child, message.apply(below)));
         return members.contains(context.id());
-    }
-
-    /** Handles site messages, and ignores those that come from the wrong direction. */
-    private final class MessageHandler implements SiteMessage.Visitor {
-        private final boolean fromAbove;
-        private final Children.@Nullable Child child;
-
-        MessageHandler(boolean fromAbove, Children.@Nullable Child child) {
-            this.fromAbove = fromAbove;
-            this.child = child;
-        }
-
-        @Override
-        public void parentSite(SiteMessage.ParentSite message) {
-            if (fromAbove) {
-                parts.place.parentSite(message.site());
-                if (context.site().isNatSite() && message.site().isNatSite()) {
-                    changeSite(message.site());
-                }
-            }
-        }
-
-        @Override
-        public void advise(SiteMessage.Advise message) {
-            if (fromAbove
-                    && passDown(List.of(message.member()), _ -> message)
-                    && !message.parents().isEmpty()) {
-                parts.improvement.followAdvice(message.parents());
-            }
-        }
-
-        @Override
-        public void assign(SiteMessage.Assign message) {
-            boolean isForThisNode =
-                    fromAbove && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
-            if (isForThisNode
-                    && !context.site().isLabelled()
-                    && !message.site().isLabelled()
-                    && !context.self.isBehindNat()) {
-                changeSite(message.site());
-            }
-        }
-
-        @Override
-        public void links(SiteMessage.Links message) {
-            if (child != null) {
-                child.links = message;
-                parts.linkSurvey.markStale();
-            }
-        }
-
-        @Override
-        public void measure(SiteMessage.Measure message) {
-            if (fromAbove
-                    && passDown(message.members(), below -> new SiteMessage.Measure(below, message.landmarks()))) {
-                parts.linkSurvey.measure(message.landmarks());
-            }
-        }
-
-        @Override
-        public void measured(SiteMessage.Measured message) {
-            if (child != null && child.id().equals(parts.roster.via(message.member()))) {
-                forwardToRoot(message);
-            }
-        }
     }
 }

@@ -36,9 +36,6 @@ public sealed interface MeshMessage extends TreeMessage {
         LEAVING
     }
 
-    /** Dispatches on the kind of message. */
-    void accept(NodeId from, Visitor visitor);
-
     /**
      * Whether the sizes and values are valid. Does not check them against the receiver's state.
      *
@@ -126,11 +123,6 @@ public sealed interface MeshMessage extends TreeMessage {
         }
 
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.refresh(from, this);
-        }
-
-        @Override
         public boolean isValid(int maxMembers) {
             if (holdMicros < 0
                     || degree < 0
@@ -166,11 +158,6 @@ public sealed interface MeshMessage extends TreeMessage {
     /** Asks the receiver to be a mesh neighbour; answered by {@link LinkReply}. */
     record LinkRequest(Purpose purpose) implements MeshMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.linkRequest(from, this);
-        }
-
-        @Override
         public boolean isValid(int maxMembers) {
             return true;
         }
@@ -188,11 +175,6 @@ public sealed interface MeshMessage extends TreeMessage {
      */
     record LinkReply(Answer answer, int limit) implements MeshMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.linkReply(from, this);
-        }
-
-        @Override
         public boolean isValid(int maxMembers) {
             return limit > 0;
         }
@@ -205,11 +187,6 @@ public sealed interface MeshMessage extends TreeMessage {
 
     /** Notifies the receiver that the sender is not, or is no longer, its mesh neighbour. */
     record Unlink() implements MeshMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.unlink(from, this);
-        }
-
         @Override
         public boolean isValid(int maxMembers) {
             return true;
@@ -228,11 +205,6 @@ public sealed interface MeshMessage extends TreeMessage {
      * @param digest the digest of the sender's member list
      */
     record Probe(int nonce, boolean withCosts, int digest) implements MeshMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probe(from, this);
-        }
-
         @Override
         public boolean isValid(int maxMembers) {
             return true;
@@ -257,11 +229,6 @@ public sealed interface MeshMessage extends TreeMessage {
         public ProbeReply {
             members = List.copyOf(members);
             costs = List.copyOf(costs);
-        }
-
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probeReply(from, this);
         }
 
         @Override
@@ -295,20 +262,5 @@ public sealed interface MeshMessage extends TreeMessage {
     /** Whether the list is omitted, or has the given size and is strictly ascending, which excludes duplicates. */
     private static boolean isValidList(int size, List<NodeId> members) {
         return members.isEmpty() || (members.size() == size && NodeId.areAscending(members));
-    }
-
-    /** One method per kind of message. */
-    interface Visitor {
-        void refresh(NodeId from, Refresh message);
-
-        void linkRequest(NodeId from, LinkRequest message);
-
-        void linkReply(NodeId from, LinkReply message);
-
-        void unlink(NodeId from, Unlink message);
-
-        void probe(NodeId from, Probe message);
-
-        void probeReply(NodeId from, ProbeReply message);
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.tree.narada;
 
-import dev.banyan.tree.protocol.BuilderInputs;
 import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
@@ -20,8 +19,6 @@ public final class Narada implements TreeProtocol {
     private final Improvement improvement;
     private final MeshFailureDetector failureDetector;
     private final Repair repair;
-    private final MessageHandler messageHandler = new MessageHandler();
-    private final Inputs inputs = new Inputs();
     private boolean started;
     private long nextRefreshNanos = NEVER;
     private long lingerEndNanos = NEVER;
@@ -47,7 +44,15 @@ public final class Narada implements TreeProtocol {
         if (hasLeft()) {
             return List.of();
         }
-        input.accept(inputs);
+        switch (input) {
+            case Input.Received received -> received(received.from(), received.message());
+            case Input.Tick _ -> runDueTimers();
+            case Input.RttMeasured measured -> rttMeasured(measured);
+            case Input.ContactsChanged changed -> contactsChanged(changed.oldestFirst());
+            case Input.LinkClosed closed -> linkClosed(closed.peer(), closed.processGone());
+            case Input.LeaveRequested _ -> leave();
+            default -> {} // irrelevant to this builder
+        }
         recomputeIfDue();
         if (state.offersDue && !state.leaving) {
             offerCandidates();
@@ -178,10 +183,21 @@ public final class Narada implements TreeProtocol {
         }
         // Allow twice the member limit, because a list also names the members that have just left.
         if (typed.isValid(2 * state.settings.memberLimit())) {
-            typed.accept(from, messageHandler);
+            dispatch(from, typed);
             runDueTimers();
         } else {
             state.counters.malformed++;
+        }
+    }
+
+    private void dispatch(NodeId from, MeshMessage message) {
+        switch (message) {
+            case MeshMessage.Refresh refresh -> onRefresh(from, refresh);
+            case MeshMessage.LinkRequest request -> mesh.onRequest(from, request.purpose());
+            case MeshMessage.LinkReply reply -> mesh.onReply(from, reply);
+            case MeshMessage.Unlink _ -> mesh.onUnlink(from);
+            case MeshMessage.Probe probe -> onProbe(from, probe);
+            case MeshMessage.ProbeReply reply -> onProbeReply(from, reply);
         }
     }
 
@@ -203,98 +219,50 @@ public final class Narada implements TreeProtocol {
         refreshes.sendToNeighbours();
     }
 
-    private final class MessageHandler implements MeshMessage.Visitor {
-        @Override
-        public void refresh(NodeId from, MeshMessage.Refresh message) {
-            refreshes.onRefresh(from, message);
-            KnownMember member = state.members.find(from);
-            if (member != null) {
-                failureDetector.onAlive(member);
-            }
-        }
-
-        @Override
-        public void linkRequest(NodeId from, MeshMessage.LinkRequest message) {
-            mesh.onRequest(from, message.purpose());
-        }
-
-        @Override
-        public void linkReply(NodeId from, MeshMessage.LinkReply message) {
-            mesh.onReply(from, message);
-        }
-
-        @Override
-        public void unlink(NodeId from, MeshMessage.Unlink message) {
-            mesh.onUnlink(from);
-        }
-
-        @Override
-        public void probe(NodeId from, MeshMessage.Probe message) {
-            recomputeIfDue();
-            List<NodeId> names = new ArrayList<>();
-            List<Integer> costs = new ArrayList<>();
-            if (message.withCosts()) {
-                boolean same = message.digest() == state.members.digest();
-                for (KnownMember member : state.members.listed()) {
-                    if (!same) {
-                        names.add(member.id);
-                    }
-                    costs.add(member.routeCost);
-                }
-            }
-            state.send(
-                    from,
-                    new MeshMessage.ProbeReply(message.nonce(), state.degree(), state.members.digest(), names, costs));
-        }
-
-        @Override
-        public void probeReply(NodeId from, MeshMessage.ProbeReply message) {
-            KnownMember member = state.members.find(from);
-            if (member == null || member.probeSentNanos == NEVER || member.probeNonce != message.nonce()) {
-                state.counters.outdated++;
-                return;
-            }
-            state.recordRtt(member, state.now - member.probeSentNanos);
-            member.probeSentNanos = NEVER;
-            state.members.heardFrom(from);
+    private void onRefresh(NodeId from, MeshMessage.Refresh message) {
+        refreshes.onRefresh(from, message);
+        KnownMember member = state.members.find(from);
+        if (member != null) {
             failureDetector.onAlive(member);
-            recomputeIfDue();
-            improvement.onRouteCosts(member, message);
         }
     }
 
-    private final class Inputs extends BuilderInputs {
-        @Override
-        public void contactsChanged(Input.ContactsChanged input) {
-            Narada.this.contactsChanged(input.oldestFirst());
-        }
-
-        @Override
-        public void received(Input.Received input) {
-            Narada.this.received(input.from(), input.message());
-        }
-
-        @Override
-        public void tick(Input.Tick input) {
-            runDueTimers();
-        }
-
-        @Override
-        public void linkClosed(Input.LinkClosed input) {
-            Narada.this.linkClosed(input.peer(), input.processGone());
-        }
-
-        @Override
-        public void rttMeasured(Input.RttMeasured input) {
-            KnownMember member = state.members.find(input.peer());
-            if (member != null) {
-                state.recordRtt(member, input.rttNanos());
+    private void onProbe(NodeId from, MeshMessage.Probe message) {
+        recomputeIfDue();
+        List<NodeId> names = new ArrayList<>();
+        List<Integer> costs = new ArrayList<>();
+        if (message.withCosts()) {
+            boolean same = message.digest() == state.members.digest();
+            for (KnownMember member : state.members.listed()) {
+                if (!same) {
+                    names.add(member.id);
+                }
+                costs.add(member.routeCost);
             }
         }
+        state.send(
+                from,
+                new MeshMessage.ProbeReply(message.nonce(), state.degree(), state.members.digest(), names, costs));
+    }
 
-        @Override
-        public void leaveRequested(Input.LeaveRequested input) {
-            leave();
+    private void onProbeReply(NodeId from, MeshMessage.ProbeReply message) {
+        KnownMember member = state.members.find(from);
+        if (member == null || member.probeSentNanos == NEVER || member.probeNonce != message.nonce()) {
+            state.counters.outdated++;
+            return;
+        }
+        state.recordRtt(member, state.now - member.probeSentNanos);
+        member.probeSentNanos = NEVER;
+        state.members.heardFrom(from);
+        failureDetector.onAlive(member);
+        recomputeIfDue();
+        improvement.onRouteCosts(member, message);
+    }
+
+    private void rttMeasured(Input.RttMeasured input) {
+        KnownMember member = state.members.find(input.peer());
+        if (member != null) {
+            state.recordRtt(member, input.rttNanos());
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.tree.nice;
 
-import dev.banyan.tree.protocol.BuilderInputs;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -30,8 +29,6 @@ public final class Nice implements TreeProtocol {
     private final Leadership leadership;
     private final NiceFailureDetector failureDetector;
     private final Offers offers;
-    private final MessageHandler messageHandler = new MessageHandler();
-    private final Inputs inputs = new Inputs();
     private boolean started;
     private boolean left;
     private long nextBeatNanos = NEVER;
@@ -66,7 +63,17 @@ public final class Nice implements TreeProtocol {
         }
         state.now = nowNanos;
         timersUnchanged = false;
-        input.accept(inputs);
+        switch (input) {
+            case Input.Received received -> received(received.from(), received.message());
+            case Input.Tick _ -> runDueTimers();
+            case Input.RttMeasured measured ->
+                state.peers.find(measured.peer()).ifPresent(peer -> state.recordRtt(peer, measured.rttNanos()));
+            case Input.ContactsChanged changed -> contactsChanged(changed.oldestFirst());
+            case Input.LinkClosed closed -> linkClosed(closed.peer(), closed.processGone());
+            case Input.IdleChanged changed -> idleChanged(changed.idle());
+            case Input.LeaveRequested _ -> leave();
+            default -> {} // irrelevant to this builder
+        }
         if (state.offersDue) {
             offers.emitIfChanged();
         }
@@ -174,13 +181,39 @@ public final class Nice implements TreeProtocol {
             return;
         }
         if (nice.isValid(limits)) {
-            nice.accept(from, messageHandler);
+            dispatch(from, nice);
             timersUnchanged &= state.now < wakeNanos;
             if (!timersUnchanged) {
                 runDueTimers();
             }
         } else {
             state.counters.malformed++;
+        }
+    }
+
+    private void dispatch(NodeId from, NiceMessage message) {
+        switch (message) {
+            case NiceMessage.HeartBeat beat -> {
+                heartBeats.onHeartBeat(from, beat.pulse());
+                timersUnchanged = true;
+            }
+            case NiceMessage.LeaderHeartBeat beat -> timersUnchanged = leadership.onLeaderHeartBeat(from, beat);
+            case NiceMessage.Probe probe -> {
+                state.send(from, new NiceMessage.ProbeReply(probe.nonce()));
+                timersUnchanged = true;
+            }
+            case NiceMessage.ProbeReply reply -> onProbeReply(from, reply);
+            case NiceMessage.Query query -> rendezvous.onQuery(from, query);
+            case NiceMessage.QueryReply reply -> join.onQueryReply(from, reply);
+            case NiceMessage.JoinCluster request -> resize.onJoinCluster(from, request);
+            case NiceMessage.JoinRefused refused -> onJoinRefused(from, refused);
+            case NiceMessage.NotMember notice -> failureDetector.onNotMember(from, notice.layer());
+            case NiceMessage.Remove remove -> failureDetector.onRemove(from, remove.layer());
+            case NiceMessage.LeaderTransfer transfer -> leadership.onLeaderTransfer(from, transfer);
+            case NiceMessage.MergeRequest request -> resize.onMergeRequest(from, request);
+            case NiceMessage.MergeInvite invite -> resize.onMergeInvite(from, invite);
+            case NiceMessage.PollRendezvous poll -> rendezvous.onPoll(from, poll);
+            case NiceMessage.PollReply reply -> rendezvous.onPollReply(from, reply);
         }
     }
 
@@ -215,131 +248,23 @@ public final class Nice implements TreeProtocol {
         left = true;
     }
 
-    private final class MessageHandler implements NiceMessage.Visitor {
-        @Override
-        public void heartBeat(NodeId from, NiceMessage.HeartBeat message) {
-            heartBeats.onHeartBeat(from, message.pulse());
-            timersUnchanged = true;
-        }
-
-        @Override
-        public void leaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat message) {
-            timersUnchanged = leadership.onLeaderHeartBeat(from, message);
-        }
-
-        @Override
-        public void probe(NodeId from, NiceMessage.Probe message) {
-            state.send(from, new NiceMessage.ProbeReply(message.nonce()));
-            timersUnchanged = true;
-        }
-
-        @Override
-        public void probeReply(NodeId from, NiceMessage.ProbeReply message) {
-            state.peers
-                    .find(from)
-                    .filter(peer -> peer.probeSentNanos >= 0 && peer.probeNonce == message.nonce())
-                    .ifPresentOrElse(
-                            peer -> {
-                                peer.gone = false;
-                                state.recordRtt(peer, state.now - peer.probeSentNanos);
-                                peer.probeSentNanos = -1;
-                                timersUnchanged = !join.isActive();
-                                join.onProbeReply(from);
-                            },
-                            () -> state.counters.outdated++);
-        }
-
-        @Override
-        public void query(NodeId from, NiceMessage.Query message) {
-            rendezvous.onQuery(from, message);
-        }
-
-        @Override
-        public void queryReply(NodeId from, NiceMessage.QueryReply message) {
-            join.onQueryReply(from, message);
-        }
-
-        @Override
-        public void joinCluster(NodeId from, NiceMessage.JoinCluster message) {
-            resize.onJoinCluster(from, message);
-        }
-
-        @Override
-        public void joinRefused(NodeId from, NiceMessage.JoinRefused message) {
-            refinement.onRefused(from, message.layer());
-            join.onRefused(from, message);
-        }
-
-        @Override
-        public void notMember(NodeId from, NiceMessage.NotMember message) {
-            failureDetector.onNotMember(from, message.layer());
-        }
-
-        @Override
-        public void remove(NodeId from, NiceMessage.Remove message) {
-            failureDetector.onRemove(from, message.layer());
-        }
-
-        @Override
-        public void leaderTransfer(NodeId from, NiceMessage.LeaderTransfer message) {
-            leadership.onLeaderTransfer(from, message);
-        }
-
-        @Override
-        public void mergeRequest(NodeId from, NiceMessage.MergeRequest message) {
-            resize.onMergeRequest(from, message);
-        }
-
-        @Override
-        public void mergeInvite(NodeId from, NiceMessage.MergeInvite message) {
-            resize.onMergeInvite(from, message);
-        }
-
-        @Override
-        public void pollRendezvous(NodeId from, NiceMessage.PollRendezvous message) {
-            rendezvous.onPoll(from, message);
-        }
-
-        @Override
-        public void pollReply(NodeId from, NiceMessage.PollReply message) {
-            rendezvous.onPollReply(from, message);
-        }
+    private void onProbeReply(NodeId from, NiceMessage.ProbeReply message) {
+        state.peers
+                .find(from)
+                .filter(peer -> peer.probeSentNanos >= 0 && peer.probeNonce == message.nonce())
+                .ifPresentOrElse(
+                        peer -> {
+                            peer.gone = false;
+                            state.recordRtt(peer, state.now - peer.probeSentNanos);
+                            peer.probeSentNanos = -1;
+                            timersUnchanged = !join.isActive();
+                            join.onProbeReply(from);
+                        },
+                        () -> state.counters.outdated++);
     }
 
-    private final class Inputs extends BuilderInputs {
-        @Override
-        public void contactsChanged(Input.ContactsChanged input) {
-            Nice.this.contactsChanged(input.oldestFirst());
-        }
-
-        @Override
-        public void received(Input.Received input) {
-            Nice.this.received(input.from(), input.message());
-        }
-
-        @Override
-        public void tick(Input.Tick input) {
-            runDueTimers();
-        }
-
-        @Override
-        public void linkClosed(Input.LinkClosed input) {
-            Nice.this.linkClosed(input.peer(), input.processGone());
-        }
-
-        @Override
-        public void rttMeasured(Input.RttMeasured input) {
-            state.peers.find(input.peer()).ifPresent(peer -> state.recordRtt(peer, input.rttNanos()));
-        }
-
-        @Override
-        public void idleChanged(Input.IdleChanged input) {
-            Nice.this.idleChanged(input.idle());
-        }
-
-        @Override
-        public void leaveRequested(Input.LeaveRequested input) {
-            leave();
-        }
+    private void onJoinRefused(NodeId from, NiceMessage.JoinRefused message) {
+        refinement.onRefused(from, message.layer());
+        join.onRefused(from, message);
     }
 }

@@ -11,9 +11,6 @@ public sealed interface NiceMessage extends TreeMessage {
     /** The value of {@link Query#layer} that asks for the topmost cluster. */
     int TOP = -1;
 
-    /** Dispatches on the kind of message. */
-    void accept(NodeId from, Visitor visitor);
-
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
     boolean isValid(NiceLimits limits);
 
@@ -63,11 +60,6 @@ public sealed interface NiceMessage extends TreeMessage {
     /** The heartbeat of a cluster member that is not the leader. */
     record HeartBeat(Pulse pulse) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.heartBeat(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return pulse.isValid(limits);
         }
@@ -92,11 +84,6 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.leaderHeartBeat(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return pulse.isValid(limits)
                     && limits.isValidTerm(term)
@@ -118,11 +105,6 @@ public sealed interface NiceMessage extends TreeMessage {
     /** Requests an immediate {@link ProbeReply}, to measure the round trip. */
     record Probe(int nonce) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probe(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return true;
         }
@@ -135,11 +117,6 @@ public sealed interface NiceMessage extends TreeMessage {
 
     /** Answers the {@link Probe} of the same nonce. */
     record ProbeReply(int nonce) implements NiceMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probeReply(from, this);
-        }
-
         @Override
         public boolean isValid(NiceLimits limits) {
             return true;
@@ -155,11 +132,6 @@ public sealed interface NiceMessage extends TreeMessage {
      * Asks a leader for the members of its cluster in a layer, or any member for the topmost cluster ({@link #TOP}).
      */
     record Query(int nonce, int layer) implements NiceMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.query(from, this);
-        }
-
         @Override
         public boolean isValid(NiceLimits limits) {
             return layer == TOP || limits.isValidLayer(layer);
@@ -183,11 +155,6 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.queryReply(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidList(members) && (limits.isValidLayer(layer) || (layer == TOP && members.isEmpty()));
         }
@@ -208,11 +175,6 @@ public sealed interface NiceMessage extends TreeMessage {
      */
     record JoinCluster(int layer) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.joinCluster(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
@@ -230,11 +192,6 @@ public sealed interface NiceMessage extends TreeMessage {
      */
     record JoinRefused(int layer, Optional<NodeId> leader) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.joinRefused(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
@@ -248,11 +205,6 @@ public sealed interface NiceMessage extends TreeMessage {
     /** The response to a heartbeat from a node that is not in the sender's cluster of this layer. */
     record NotMember(int layer) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.notMember(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
@@ -265,11 +217,6 @@ public sealed interface NiceMessage extends TreeMessage {
 
     /** Notifies the receiver that the sender is no longer in the receiver's cluster of this layer. */
     record Remove(int layer) implements NiceMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.remove(from, this);
-        }
-
         @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
@@ -291,11 +238,6 @@ public sealed interface NiceMessage extends TreeMessage {
     record LeaderTransfer(List<ClusterRoster> led, Optional<ClusterRoster> above) implements NiceMessage {
         public LeaderTransfer {
             led = List.copyOf(led);
-        }
-
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.leaderTransfer(from, this);
         }
 
         @Override
@@ -328,11 +270,6 @@ public sealed interface NiceMessage extends TreeMessage {
         }
 
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.mergeRequest(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer)
                     && limits.isValidTerm(term)
@@ -356,11 +293,6 @@ public sealed interface NiceMessage extends TreeMessage {
      */
     record MergeInvite(int layer) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.mergeInvite(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
@@ -373,11 +305,6 @@ public sealed interface NiceMessage extends TreeMessage {
 
     /** Registers the sender as a top leader with the {@link Rendezvous}, and asks which top leader is the best. */
     record PollRendezvous(int layer, long term) implements NiceMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.pollRendezvous(from, this);
-        }
-
         @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer) && limits.isValidTerm(term);
@@ -392,11 +319,6 @@ public sealed interface NiceMessage extends TreeMessage {
     /** The response to a {@link PollRendezvous}, which names the top leader and the highest layer that it leads. */
     record PollReply(NodeId top, int layer) implements NiceMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.pollReply(from, this);
-        }
-
-        @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
@@ -405,38 +327,5 @@ public sealed interface NiceMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("N.PollReply") + top.wireBytes() + WireBytes.of(layer);
         }
-    }
-
-    /** One method per kind of message. */
-    interface Visitor {
-        void heartBeat(NodeId from, HeartBeat message);
-
-        void leaderHeartBeat(NodeId from, LeaderHeartBeat message);
-
-        void probe(NodeId from, Probe message);
-
-        void probeReply(NodeId from, ProbeReply message);
-
-        void query(NodeId from, Query message);
-
-        void queryReply(NodeId from, QueryReply message);
-
-        void joinCluster(NodeId from, JoinCluster message);
-
-        void joinRefused(NodeId from, JoinRefused message);
-
-        void notMember(NodeId from, NotMember message);
-
-        void remove(NodeId from, Remove message);
-
-        void leaderTransfer(NodeId from, LeaderTransfer message);
-
-        void mergeRequest(NodeId from, MergeRequest message);
-
-        void mergeInvite(NodeId from, MergeInvite message);
-
-        void pollRendezvous(NodeId from, PollRendezvous message);
-
-        void pollReply(NodeId from, PollReply message);
     }
 }

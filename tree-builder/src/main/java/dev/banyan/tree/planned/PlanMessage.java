@@ -15,9 +15,6 @@ public sealed interface PlanMessage extends TreeMessage {
     /** The maximum fan-out that a member may report, which is the upper limit of {@code banyan.tree.fan-out}. */
     int SLOTS_MAX = 1024;
 
-    /** Dispatches on the kind of message. */
-    void accept(NodeId from, Visitor visitor);
-
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
     boolean isValid(NodeId from);
 
@@ -30,11 +27,6 @@ public sealed interface PlanMessage extends TreeMessage {
      * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if none
      */
     record Here(Member member, Coordinate coordinate, long epoch) implements PlanMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.here(from, this);
-        }
-
         @Override
         public boolean isValid(NodeId from) {
             return member.id().equals(from)
@@ -51,11 +43,6 @@ public sealed interface PlanMessage extends TreeMessage {
 
     /** Acknowledges a {@link Here}: the sender is the planner and has no new position for the receiver. */
     record Heard() implements PlanMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.heard(from, this);
-        }
-
         @Override
         public boolean isValid(NodeId from) {
             return true;
@@ -80,11 +67,6 @@ public sealed interface PlanMessage extends TreeMessage {
         }
 
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.placed(from, this);
-        }
-
-        @Override
         public boolean isValid(NodeId from) {
             return epoch > 0 && alternatives.size() <= ALTERNATIVES_MAX;
         }
@@ -105,11 +87,6 @@ public sealed interface PlanMessage extends TreeMessage {
      */
     record Refused(int limit) implements PlanMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.refused(from, this);
-        }
-
-        @Override
         public boolean isValid(NodeId from) {
             return limit > 0;
         }
@@ -122,11 +99,6 @@ public sealed interface PlanMessage extends TreeMessage {
 
     /** Notifies the planner that the sender is leaving the group. */
     record Bye() implements PlanMessage {
-        @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.bye(from, this);
-        }
-
         @Override
         public boolean isValid(NodeId from) {
             return true;
@@ -141,11 +113,6 @@ public sealed interface PlanMessage extends TreeMessage {
     /** Measures a round trip; answered by {@link ProbeReply} with the same {@code nonce}. */
     record Probe(int nonce) implements PlanMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probe(from, this);
-        }
-
-        @Override
         public boolean isValid(NodeId from) {
             return true;
         }
@@ -159,11 +126,6 @@ public sealed interface PlanMessage extends TreeMessage {
     /** The response to a {@link Probe}, with the sender's coordinate. */
     record ProbeReply(int nonce, Coordinate coordinate) implements PlanMessage {
         @Override
-        public void accept(NodeId from, Visitor visitor) {
-            visitor.probeReply(from, this);
-        }
-
-        @Override
         public boolean isValid(NodeId from) {
             return true;
         }
@@ -172,22 +134,5 @@ public sealed interface PlanMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("P.ProbeReply") + WireBytes.of(nonce) + coordinate.wireBytes();
         }
-    }
-
-    /** One method per kind of message. */
-    interface Visitor {
-        void here(NodeId from, Here message);
-
-        void heard(NodeId from, Heard message);
-
-        void placed(NodeId from, Placed message);
-
-        void refused(NodeId from, Refused message);
-
-        void bye(NodeId from, Bye message);
-
-        void probe(NodeId from, Probe message);
-
-        void probeReply(NodeId from, ProbeReply message);
     }
 }

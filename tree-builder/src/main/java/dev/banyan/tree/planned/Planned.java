@@ -1,7 +1,6 @@
 package dev.banyan.tree.planned;
 
 import dev.banyan.tree.latency.Coordinate;
-import dev.banyan.tree.protocol.BuilderInputs;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
@@ -20,8 +19,6 @@ public final class Planned implements TreeProtocol {
     private final Peers peers;
     private final Placement placement;
     private final Planner planner;
-    private final MessageHandler messageHandler = new MessageHandler();
-    private final Inputs inputs = new Inputs();
     private boolean started;
     private boolean left;
 
@@ -43,12 +40,30 @@ public final class Planned implements TreeProtocol {
         if (left) {
             return List.of();
         }
-        input.accept(inputs);
+        switch (input) {
+            case Input.Received received -> received(received.from(), received.message());
+            case Input.Tick _ -> {}
+            case Input.RttMeasured measured -> peers.onLinkRtt(measured.peer(), measured.rttNanos());
+            case Input.ContactsChanged changed -> updateContacts(changed.oldestFirst());
+            case Input.LinkClosed closed -> {
+                if (closed.processGone()) {
+                    forget(closed.peer());
+                }
+            }
+            case Input.LeaveRequested _ -> {
+                placement.sendBye();
+                left = true;
+            }
+            default -> {
+                return List.of(); // irrelevant to this builder
+            }
+        }
+        runDueWork();
         return state.takeEffects();
     }
 
     private void runDueWork() {
-        if (started) {
+        if (started && !left) {
             peers.tick();
             placement.tick();
             planner.tick();
@@ -120,87 +135,27 @@ public final class Planned implements TreeProtocol {
             return;
         }
         if (typed.isValid(from)) {
-            typed.accept(from, messageHandler);
+            dispatch(from, typed);
         } else {
             state.counters.malformed++;
         }
     }
 
-    private final class MessageHandler implements PlanMessage.Visitor {
-        @Override
-        public void here(NodeId from, PlanMessage.Here message) {
-            planner.onHere(from, message);
-        }
-
-        @Override
-        public void heard(NodeId from, PlanMessage.Heard message) {
-            placement.onHeard(from);
-        }
-
-        @Override
-        public void placed(NodeId from, PlanMessage.Placed message) {
-            placement.onPlaced(from, message);
-        }
-
-        @Override
-        public void refused(NodeId from, PlanMessage.Refused message) {
-            placement.onRefused(from, message.limit());
-        }
-
-        @Override
-        public void bye(NodeId from, PlanMessage.Bye message) {
-            planner.forget(List.of(from));
-            peers.forget(List.of(from));
-        }
-
-        @Override
-        public void probe(NodeId from, PlanMessage.Probe message) {
-            state.send(from, new PlanMessage.ProbeReply(message.nonce(), state.vivaldi.coordinate()));
-        }
-
-        @Override
-        public void probeReply(NodeId from, PlanMessage.ProbeReply message) {
-            peers.onReply(from, message);
+    private void dispatch(NodeId from, PlanMessage message) {
+        switch (message) {
+            case PlanMessage.Here here -> planner.onHere(from, here);
+            case PlanMessage.Heard _ -> placement.onHeard(from);
+            case PlanMessage.Placed placed -> placement.onPlaced(from, placed);
+            case PlanMessage.Refused refused -> placement.onRefused(from, refused.limit());
+            case PlanMessage.Bye _ -> forget(from);
+            case PlanMessage.Probe probe ->
+                state.send(from, new PlanMessage.ProbeReply(probe.nonce(), state.vivaldi.coordinate()));
+            case PlanMessage.ProbeReply reply -> peers.onReply(from, reply);
         }
     }
 
-    private final class Inputs extends BuilderInputs {
-        @Override
-        public void contactsChanged(Input.ContactsChanged input) {
-            updateContacts(input.oldestFirst());
-            runDueWork();
-        }
-
-        @Override
-        public void received(Input.Received input) {
-            Planned.this.received(input.from(), input.message());
-            runDueWork();
-        }
-
-        @Override
-        public void tick(Input.Tick input) {
-            runDueWork();
-        }
-
-        @Override
-        public void linkClosed(Input.LinkClosed input) {
-            if (input.processGone()) {
-                planner.forget(List.of(input.peer()));
-                peers.forget(List.of(input.peer()));
-            }
-            runDueWork();
-        }
-
-        @Override
-        public void rttMeasured(Input.RttMeasured input) {
-            peers.onLinkRtt(input.peer(), input.rttNanos());
-            runDueWork();
-        }
-
-        @Override
-        public void leaveRequested(Input.LeaveRequested input) {
-            placement.sendBye();
-            left = true;
-        }
+    private void forget(NodeId member) {
+        planner.forget(List.of(member));
+        peers.forget(List.of(member));
     }
 }

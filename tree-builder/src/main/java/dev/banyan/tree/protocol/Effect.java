@@ -5,37 +5,19 @@ import java.util.Optional;
 
 /** An action that a {@link TreeProtocol} requests from its host. */
 public sealed interface Effect {
-    /** Dispatches on the kind of effect. */
-    void accept(Visitor visitor);
-
     /** Sends a message over the control channel. Delivery is at most once, and in order for each pair of nodes. */
-    record Send(NodeId to, TreeMessage message) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.send(this);
-        }
-    }
+    record Send(NodeId to, TreeMessage message) implements Effect {}
 
     /**
      * Sends a message over the open tree link to a neighbour. Delivery is reliable and in order while the link stays
      * open.
      */
-    record SendOnLink(NodeId to, TreeMessage message) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendOnLink(this);
-        }
-    }
+    record SendOnLink(NodeId to, TreeMessage message) implements Effect {}
 
     /** Offers candidate parents, nearest first. The host passes them on as {@link Input.CandidatesOffered}. */
     record OfferCandidates(List<Candidate> nearestFirst) implements Effect {
         public OfferCandidates {
             nearestFirst = List.copyOf(nearestFirst);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.offerCandidates(this);
         }
     }
 
@@ -53,64 +35,20 @@ public sealed interface Effect {
         public OpenLink(NodeId to, String dataAddress, long reservation) {
             this(to, dataAddress, reservation, Optional.empty());
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.openLink(this);
-        }
     }
 
     /** Accepts the link that an {@link Input.LinkOffered} announced. The link is open from now on. */
-    record AcceptLink(NodeId peer) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.acceptLink(this);
-        }
-    }
+    record AcceptLink(NodeId peer) implements Effect {}
 
     /** Refuses the link that an {@link Input.LinkOffered} announced. */
-    record RefuseLink(NodeId peer, String reason) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.refuseLink(this);
-        }
-    }
+    record RefuseLink(NodeId peer, String reason) implements Effect {}
 
     /**
      * Closes the tree link to the peer after the messages already sent on it. This node receives no {@link
      * Input.LinkClosed} for the link.
      */
-    record CloseLink(NodeId peer, String reason) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.closeLink(this);
-        }
-    }
+    record CloseLink(NodeId peer, String reason) implements Effect {}
 
     /** Publishes a change of the tree at this node to the event log and the other listeners. */
-    record Emit(TreeEvent event) implements Effect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.emit(this);
-        }
-    }
-
-    /** One method per kind of effect. */
-    interface Visitor {
-        void send(Send effect);
-
-        void sendOnLink(SendOnLink effect);
-
-        void offerCandidates(OfferCandidates effect);
-
-        void openLink(OpenLink effect);
-
-        void acceptLink(AcceptLink effect);
-
-        void refuseLink(RefuseLink effect);
-
-        void closeLink(CloseLink effect);
-
-        void emit(Emit effect);
-    }
+    record Emit(TreeEvent event) implements Effect {}
 }

@@ -5,9 +5,6 @@ import java.util.Optional;
 
 /** An input to a {@link TreeProtocol}. Each input is handled completely before the next. */
 public sealed interface Input {
-    /** Dispatches on the kind of input. Adding a kind causes a compile error until every state machine handles it. */
-    void accept(Visitor visitor);
-
     /**
      * The contacts have changed. The first input of this kind also starts the state machine; a tree builder waits for a
      * list that is not empty.
@@ -16,38 +13,18 @@ public sealed interface Input {
         public ContactsChanged {
             oldestFirst = List.copyOf(oldestFirst);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.contactsChanged(this);
-        }
     }
 
     /** A message arrived, over the control channel or over the link to a tree neighbour. */
-    record Received(NodeId from, TreeMessage message) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.received(this);
-        }
-    }
+    record Received(NodeId from, TreeMessage message) implements Input {}
 
     /** The time requested by {@link TreeProtocol#nextWakeNanos} has been reached. A tick may also arrive early. */
-    record Tick() implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.tick(this);
-        }
-    }
+    record Tick() implements Input {}
 
     /** The peers that the tree builder currently proposes as parents, nearest first. Replaces the previous list. */
     record CandidatesOffered(List<Candidate> nearestFirst) implements Input {
         public CandidatesOffered {
             nearestFirst = List.copyOf(nearestFirst);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.candidatesOffered(this);
         }
     }
 
@@ -59,67 +36,32 @@ public sealed interface Input {
      *     request} is present
      * @param request the peer's slot request, if it has no reservation
      */
-    record LinkOffered(NodeId peer, long reservation, Optional<TreeMessage> request) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkOffered(this);
-        }
-    }
+    record LinkOffered(NodeId peer, long reservation, Optional<TreeMessage> request) implements Input {}
 
     /** The tree link that this node dialled to the peer is open. */
-    record LinkOpened(NodeId peer) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkOpened(this);
-        }
-    }
+    record LinkOpened(NodeId peer) implements Input {}
 
     /**
      * The tree link to the peer is gone, or the dial to it failed.
      *
      * @param processGone the peer's process is known to be dead (connection refused, or reset by a closing process)
      */
-    record LinkClosed(NodeId peer, String cause, boolean processGone) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkClosed(this);
-        }
-    }
+    record LinkClosed(NodeId peer, String cause, boolean processGone) implements Input {}
 
     /** The tree link to the peer has been silent for so long that the peer may have failed. The link is still open. */
-    record LinkSuspected(NodeId peer) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkSuspected(this);
-        }
-    }
+    record LinkSuspected(NodeId peer) implements Input {}
 
     /** Data has arrived again on a suspected tree link. */
-    record LinkRecovered(NodeId peer) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.linkRecovered(this);
-        }
-    }
+    record LinkRecovered(NodeId peer) implements Input {}
 
     /** A round trip to a tree neighbour was measured on the link. */
-    record RttMeasured(NodeId peer, long rttNanos) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.rttMeasured(this);
-        }
-    }
+    record RttMeasured(NodeId peer, long rttNanos) implements Input {}
 
     /**
      * Suspends or resumes voluntary parent changes and site inference. The host suspends them during a file transfer. An orphan still
      * searches for a parent, and a node behind NAT still searches for a parent on its local network.
      */
-    record MovesHeld(boolean held) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.movesHeld(this);
-        }
-    }
+    record MovesHeld(boolean held) implements Input {}
 
     /**
      * This node is active, for example because it transfers a file or publishes messages. It therefore needs root
@@ -127,41 +69,20 @@ public sealed interface Input {
      *
      * @param lasting whether the activity continues until the next input of this kind; otherwise it is momentary
      */
-    record Activity(boolean lasting) implements Input {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.activity(this);
-        }
-    }
+    record Activity(boolean lasting) implements Input {}
 
     /** The node has become starved, or has recovered. */
-    record Starved(boolean starved) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.starved(this);
-        }
-    }
+    record Starved(boolean starved) implements Input {}
 
     /**
      * Notifies a tree builder that the tree has become idle, or is changing again. The tree counts as idle if no member
      * has recently joined, left or failed, or if this node receives root heartbeats at a reduced rate. A builder may
      * pause while the tree is idle.
      */
-    record IdleChanged(boolean idle) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.idleChanged(this);
-        }
-    }
+    record IdleChanged(boolean idle) implements Input {}
 
     /** This node's site label has changed. The site is {@link Site#NONE} if the label was removed. */
-    record SiteLabelled(Site site) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.siteLabelled(this);
-        }
-    }
+    record SiteLabelled(Site site) implements Input {}
 
     /**
      * A seed node has tested whether it can connect to this node.
@@ -169,69 +90,15 @@ public sealed interface Input {
      * @param publicAddress empty if the seed node could connect; otherwise the IP address from which it saw this node
      *     connect (see {@link Connectivity#publicAddress})
      */
-    record NatTested(String publicAddress) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.natTested(this);
-        }
-    }
+    record NatTested(String publicAddress) implements Input {}
 
     /** A seed has named these members of the group. They may be in a separate tree, which this node may join. */
     record Introduced(List<NodeId> members) implements Input {
         public Introduced {
             members = List.copyOf(members);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.introduced(this);
-        }
     }
 
     /** Requests that the node leave the group gracefully. {@link TreeEvent.Left} reports completion. */
-    record LeaveRequested() implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.leaveRequested(this);
-        }
-    }
-
-    /** One method per kind of input. */
-    interface Visitor {
-        void contactsChanged(ContactsChanged input);
-
-        void received(Received input);
-
-        void tick(Tick input);
-
-        void candidatesOffered(CandidatesOffered input);
-
-        void linkOffered(LinkOffered input);
-
-        void linkOpened(LinkOpened input);
-
-        void linkClosed(LinkClosed input);
-
-        void linkSuspected(LinkSuspected input);
-
-        void linkRecovered(LinkRecovered input);
-
-        void rttMeasured(RttMeasured input);
-
-        void movesHeld(MovesHeld input);
-
-        void activity(Activity input);
-
-        void starved(Starved input);
-
-        void idleChanged(IdleChanged input);
-
-        void siteLabelled(SiteLabelled input);
-
-        void natTested(NatTested input);
-
-        void introduced(Introduced input);
-
-        void leaveRequested(LeaveRequested input);
-    }
+    record LeaveRequested() implements Input {}
 }

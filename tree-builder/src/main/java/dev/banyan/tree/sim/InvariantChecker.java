@@ -37,7 +37,7 @@ final class InvariantChecker {
     /** Records the event that a process is about to handle, and adds it to the trace hash. */
     void begin(long nowNanos, int node, SimEvent event) {
         currentEvent = event;
-        addToTrace(nowNanos, node, event.accept(TraceHash.CODES));
+        addToTrace(nowNanos, node, TraceHash.code(event));
     }
 
     /** Records the action of the test scenario that is about to run, so that a violation can name it. */

@@ -22,7 +22,6 @@ final class Kernel {
     final Links links;
     final LinkSender sender;
     final InvariantChecker checks;
-    private final EffectRunner runner = new EffectRunner();
     private @Nullable NodeState[] nodes = new @Nullable NodeState[64];
     private int nodeCount;
     private long eventCount;
@@ -218,9 +217,8 @@ final class Kernel {
             handling = true;
             List<SimEffect> effects = state.process.handle(timeline.nowNanos(), event);
             if (!effects.isEmpty()) {
-                runner.node = state;
                 for (int i = 0; i < effects.size(); i++) {
-                    effects.get(i).accept(runner);
+                    execute(state, effects.get(i));
                 }
                 sender.flush(state);
             }
@@ -233,6 +231,19 @@ final class Kernel {
             handling = false;
         }
         checks.check(state.index);
+    }
+
+    private void execute(NodeState state, SimEffect effect) {
+        switch (effect) {
+            case SimEffect.SendDatagram send -> sendDatagram(state, send);
+            case SimEffect.SendOnLink send -> links.send(state, send);
+            case SimEffect.OpenLink open -> links.open(state, open);
+            case SimEffect.AcceptLink accept -> links.accept(state, accept);
+            case SimEffect.RefuseLink refuse -> links.refuse(state, refuse);
+            case SimEffect.CloseLink close -> links.close(state, close);
+            case SimEffect.SendSteadily send ->
+                metrics.steady.begin(state.index, metrics.category(send.message()), send);
+        }
     }
 
     private void wake(NodeState state) {
@@ -317,50 +328,6 @@ final class Kernel {
             throw new IllegalStateException("incomplete event");
         }
         return part;
-    }
-
-    /** Executes the effects that the process of {@code node} has returned. */
-    private final class EffectRunner implements SimEffect.Visitor {
-        private @Nullable NodeState node;
-
-        @Override
-        public void sendDatagram(SimEffect.SendDatagram effect) {
-            Kernel.this.sendDatagram(current(), effect);
-        }
-
-        @Override
-        public void openLink(SimEffect.OpenLink effect) {
-            links.open(current(), effect);
-        }
-
-        @Override
-        public void acceptLink(SimEffect.AcceptLink effect) {
-            links.accept(current(), effect);
-        }
-
-        @Override
-        public void refuseLink(SimEffect.RefuseLink effect) {
-            links.refuse(current(), effect);
-        }
-
-        @Override
-        public void sendOnLink(SimEffect.SendOnLink effect) {
-            links.send(current(), effect);
-        }
-
-        @Override
-        public void closeLink(SimEffect.CloseLink effect) {
-            links.close(current(), effect);
-        }
-
-        @Override
-        public void sendSteadily(SimEffect.SendSteadily effect) {
-            metrics.steady.begin(current().index, metrics.category(effect.message()), effect);
-        }
-
-        private NodeState current() {
-            return (NodeState) required(node);
-        }
     }
 
     private final class LinkHost implements Links.Host {

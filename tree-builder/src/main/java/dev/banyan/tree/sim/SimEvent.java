@@ -1,27 +1,12 @@
 package dev.banyan.tree.sim;
 
-import org.jspecify.annotations.Nullable;
-
 /** An input that the simulator delivers to a {@link SimProcess}. Link ids are local to that process. */
 public sealed interface SimEvent {
-    /** Dispatches on the kind of event. */
-    <R extends @Nullable Object> R accept(Visitor<R> visitor);
-
     /** The process has started. This is always its first event. */
-    record Started() implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.started(this);
-        }
-    }
+    record Started() implements SimEvent {}
 
     /** A datagram has arrived. Datagrams are never duplicated, and those of one sender arrive in order. */
-    record Datagram(int from, Object message) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.datagram(this);
-        }
-    }
+    record Datagram(int from, Object message) implements SimEvent {}
 
     /**
      * Another node has dialled this node. The process should respond with AcceptLink or RefuseLink before the dial
@@ -29,28 +14,13 @@ public sealed interface SimEvent {
      *
      * @param link the id that the simulator has assigned to the link at this process; negative, and never reused
      */
-    record LinkRequested(long link, int from, Object hello) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkRequested(this);
-        }
-    }
+    record LinkRequested(long link, int from, Object hello) implements SimEvent {}
 
     /** The link that this process dialled was accepted and may be written to. */
-    record LinkOpened(long link, Object welcome) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkOpened(this);
-        }
-    }
+    record LinkOpened(long link, Object welcome) implements SimEvent {}
 
     /** The peer has refused this process's dial with RefuseLink. The link is closed. */
-    record LinkRefused(long link, Object reason) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkRefused(this);
-        }
-    }
+    record LinkRefused(long link, Object reason) implements SimEvent {}
 
     /**
      * A dial has failed, or a link has closed for a reason other than this process's own CloseLink or RefuseLink. The
@@ -60,20 +30,10 @@ public sealed interface SimEvent {
      *     "cut" (an injected network fault)
      * @param processGone whether the peer's process is known to be dead
      */
-    record LinkClosed(long link, String cause, boolean processGone) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkClosed(this);
-        }
-    }
+    record LinkClosed(long link, String cause, boolean processGone) implements SimEvent {}
 
     /** A message has arrived on an open link. A link delivers all messages in order until it closes. */
-    record LinkMessage(long link, Object message) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkMessage(this);
-        }
-    }
+    record LinkMessage(long link, Object message) implements SimEvent {}
 
     /**
      * The link's send buffer has drained to {@link SimSettings.LinkBuffers#lowWaterBytes} bytes or fewer.
@@ -84,49 +44,11 @@ public sealed interface SimEvent {
      *
      * @param unsentBytes the bytes that remain in the buffer
      */
-    record LinkDrained(long link, long unsentBytes) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkDrained(this);
-        }
-    }
+    record LinkDrained(long link, long unsentBytes) implements SimEvent {}
 
     /** The time returned by {@link SimProcess#nextWakeNanos} has been reached. */
-    record Wake() implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.wake(this);
-        }
-    }
+    record Wake() implements SimEvent {}
 
     /** A command from the code that drives the simulation, for example to send a file. */
-    record Command(Object command) implements SimEvent {
-        @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.command(this);
-        }
-    }
-
-    /** One method per kind of event. */
-    interface Visitor<R extends @Nullable Object> {
-        R started(Started event);
-
-        R datagram(Datagram event);
-
-        R linkRequested(LinkRequested event);
-
-        R linkOpened(LinkOpened event);
-
-        R linkRefused(LinkRefused event);
-
-        R linkClosed(LinkClosed event);
-
-        R linkMessage(LinkMessage event);
-
-        R linkDrained(LinkDrained event);
-
-        R wake(Wake event);
-
-        R command(Command event);
-    }
+    record Command(Object command) implements SimEvent {}
 }

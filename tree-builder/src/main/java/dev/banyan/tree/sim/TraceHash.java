@@ -5,60 +5,23 @@ final class TraceHash {
     /** The offset that is added to the code of an injected fault, so that it differs from all event codes. */
     static final int FAULT_CODE_BASE = 100;
 
-    /** Maps each kind of event to its code. */
-    static final SimEvent.Visitor<Integer> CODES = new SimEvent.Visitor<>() {
-        @Override
-        public Integer started(SimEvent.Started event) {
-            return 1;
-        }
-
-        @Override
-        public Integer datagram(SimEvent.Datagram event) {
-            return 2;
-        }
-
-        @Override
-        public Integer linkRequested(SimEvent.LinkRequested event) {
-            return 3;
-        }
-
-        @Override
-        public Integer linkOpened(SimEvent.LinkOpened event) {
-            return 4;
-        }
-
-        @Override
-        public Integer linkRefused(SimEvent.LinkRefused event) {
-            return 5;
-        }
-
-        @Override
-        public Integer linkClosed(SimEvent.LinkClosed event) {
-            return 6;
-        }
-
-        @Override
-        public Integer linkMessage(SimEvent.LinkMessage event) {
-            return 7;
-        }
-
-        @Override
-        public Integer linkDrained(SimEvent.LinkDrained event) {
-            return 8;
-        }
-
-        @Override
-        public Integer wake(SimEvent.Wake event) {
-            return 9;
-        }
-
-        @Override
-        public Integer command(SimEvent.Command event) {
-            return 10;
-        }
-    };
-
     private TraceHash() {}
+
+    /** Returns the code of an event's kind. The most frequent kinds come first. */
+    static int code(SimEvent event) {
+        return switch (event) {
+            case SimEvent.Datagram _ -> 2;
+            case SimEvent.Wake _ -> 9;
+            case SimEvent.LinkMessage _ -> 7;
+            case SimEvent.Started _ -> 1;
+            case SimEvent.LinkRequested _ -> 3;
+            case SimEvent.LinkOpened _ -> 4;
+            case SimEvent.LinkRefused _ -> 5;
+            case SimEvent.LinkClosed _ -> 6;
+            case SimEvent.LinkDrained _ -> 8;
+            case SimEvent.Command _ -> 10;
+        };
+    }
 
     /** Mixes three numbers into one (the finalizer of MurmurHash3 over a sum with odd factors). */
     static long mix(long a, long b, long c) {

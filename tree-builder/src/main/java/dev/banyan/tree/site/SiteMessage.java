@@ -17,9 +17,6 @@ public sealed interface SiteMessage extends TreeMessage {
     /** The maximum number of landmarks, and so of inferred sites. */
     int LANDMARKS_MAX = 32;
 
-    /** Dispatches on the kind of message. */
-    void accept(Visitor visitor);
-
     private static <T> List<T> bounded(List<T> list, int most) {
         if (list.size() > most) {
             throw new IllegalArgumentException(
@@ -43,15 +40,9 @@ public sealed interface SiteMessage extends TreeMessage {
 
     /** Tells a child which site the sender, its parent, belongs to. */
     record ParentSite(Site site) implements SiteMessage {
-
         @Override
         public int wireBytes() {
             return WireBytes.message("S.ParentSite") + site.wireBytes();
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.parentSite(this);
         }
     }
 
@@ -65,11 +56,6 @@ public sealed interface SiteMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("S.Advise") + member.wireBytes() + WireBytes.of(parents);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.advise(this);
-        }
     }
 
     /** The root assigns an inferred site to members, or withdraws it with {@link Site#NONE}. */
@@ -81,11 +67,6 @@ public sealed interface SiteMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("S.Assign") + WireBytes.of(members) + site.wireBytes();
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.assign(this);
         }
     }
 
@@ -119,11 +100,6 @@ public sealed interface SiteMessage extends TreeMessage {
                     + WireBytes.of(distant)
                     + WireBytes.FLAG;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.links(this);
-        }
     }
 
     /** The root asks members for their round-trip times to the landmarks. */
@@ -137,11 +113,6 @@ public sealed interface SiteMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("S.Measure") + WireBytes.of(members) + WireBytes.of(landmarks);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.measure(this);
-        }
     }
 
     /** The response to {@link Measure}, which is forwarded to the root. */
@@ -154,25 +125,5 @@ public sealed interface SiteMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("S.Measured") + member.wireBytes() + WireBytes.of(times, Time::wireBytes);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.measured(this);
-        }
-    }
-
-    /** One method per kind of message. */
-    interface Visitor {
-        void parentSite(ParentSite message);
-
-        void advise(Advise message);
-
-        void assign(Assign message);
-
-        void links(Links message);
-
-        void measure(Measure message);
-
-        void measured(Measured message);
     }
 }

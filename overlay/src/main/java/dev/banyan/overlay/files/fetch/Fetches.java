@@ -37,8 +37,7 @@ import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -471,102 +470,88 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Executes effects. Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
-        EffectRunner runner = new EffectRunner(cause);
-        effects.forEach(effect -> effect.accept(runner));
-        runner.calls.forEach(wiring::tellCoordinator);
+        List<TransferCoordinator.Call> calls = new ArrayList<>();
+        for (FetchEffect effect : effects) {
+            switch (effect) {
+                case FetchEffect.TellCoordinator tell -> calls.add(tell.call());
+                case FetchEffect.StartDownload start -> startDownload(start);
+                case FetchEffect.StopDownload stop -> stopDownload(stop);
+                case FetchEffect.ServeCached serve -> serveCached(serve);
+                case FetchEffect.Fail fail -> fail(fail, cause);
+                case FetchEffect.Forget forget -> forget(forget);
+                case FetchEffect.Wake wake ->
+                    group.runOnLoop(Duration.ofNanos(wake.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
+            }
+        }
+        calls.forEach(wiring::tellCoordinator);
     }
 
-    private final class EffectRunner implements FetchEffect.Visitor {
-        final Deque<TransferCoordinator.Call> calls = new ArrayDeque<>();
-        private final @Nullable IOException cause;
+    private void startDownload(FetchEffect.StartDownload effect) {
+        PendingFetch pending = requirePending(effect.key());
+        OriginContent content = Objects.requireNonNull(pending.content);
+        PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
+        TransferHeader header = header(
+                pending.name,
+                content.bytes(),
+                preload == null ? RecipientSet.ALL : preload.recipients(),
+                new OriginFetch(effect.key(), effect.grant(), preload != null));
+        pending.copy.setFrom(From.ORIGIN);
+        pending.download = new Download(
+                header,
+                new OriginDownload(resources.wiring(), content, pending.copy.retries()),
+                resources,
+                offset -> later(() -> core.onDownloadHeartbeat(header, offset)),
+                (failure, why) -> group.runOnLoop(() -> downloadFailed(header, failure, why)));
+        offerPatchesThen(
+                header,
+                preload == null ? pending.limit : preload.limit(),
+                () -> group.runOnLoop(() -> {
+                    if (core.isOwnDownload(header) && preload != null) {
+                        pending.preload = null;
+                        preloads.send(null, header, preload);
+                    } else if (core.isOwnDownload(header)) {
+                        wiring.tellCoordinator(
+                                (coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty()));
+                    } else {
+                        patches.withdraw(header.id());
+                    }
+                }));
+    }
 
-        EffectRunner(@Nullable IOException cause) {
-            this.cause = cause;
+    private void stopDownload(FetchEffect.StopDownload effect) {
+        PendingFetch pending = requirePending(effect.key());
+        Objects.requireNonNull(pending.download).abandon();
+        pending.download = null;
+    }
+
+    private void serveCached(FetchEffect.ServeCached effect) {
+        Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
+        if (!queries.download(effect.key(), resources.downloadPool(), offer)) {
+            resources.downloadPool().offer(offer);
         }
+    }
 
-        @Override
-        public void tellCoordinator(FetchEffect.TellCoordinator effect) {
-            calls.add(effect.call());
+    private void fail(FetchEffect.Fail effect, @Nullable IOException cause) {
+        PendingFetch pending = requirePending(effect.key());
+        pending.copy.fail(failure(pending.name, effect.reason(), effect.fallback(), cause));
+    }
+
+    private void forget(FetchEffect.Forget effect) {
+        PendingFetch pending = requirePending(effect.key());
+        pendingByName.remove(StoredName.of(effect.key()));
+        if (pending.copy.isComplete()) {
+            pending.copy.markWriteFinished();
+            lookups.markStale(effect.key());
         }
-
-        @Override
-        public void startDownload(FetchEffect.StartDownload effect) {
-            PendingFetch pending = requirePending(effect.key());
-            OriginContent content = Objects.requireNonNull(pending.content);
-            PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
-            TransferHeader header = header(
-                    pending.name,
-                    content.bytes(),
-                    preload == null ? RecipientSet.ALL : preload.recipients(),
-                    new OriginFetch(effect.key(), effect.grant(), preload != null));
-            pending.copy.setFrom(From.ORIGIN);
-            pending.download = new Download(
-                    header,
-                    new OriginDownload(resources.wiring(), content, pending.copy.retries()),
-                    resources,
-                    offset -> later(() -> core.onDownloadHeartbeat(header, offset)),
-                    (failure, why) -> group.runOnLoop(() -> downloadFailed(header, failure, why)));
-            offerPatchesThen(
-                    header,
-                    preload == null ? pending.limit : preload.limit(),
-                    () -> group.runOnLoop(() -> {
-                        if (core.isOwnDownload(header) && preload != null) {
-                            pending.preload = null;
-                            preloads.send(null, header, preload);
-                        } else if (core.isOwnDownload(header)) {
-                            wiring.tellCoordinator((coordinator, now) ->
-                                    coordinator.send(now, header, pending.limit, Optional.empty()));
-                        } else {
-                            patches.withdraw(header.id());
-                        }
-                    }));
+        if (!pending.roomReserved.isDone()) {
+            var _ = pending.roomReserved.whenComplete((_, _) -> group.runOnLoop(() -> releaseIfUnused(effect.key())));
         }
+        releaseIfUnused(effect.key());
+    }
 
-        @Override
-        public void stopDownload(FetchEffect.StopDownload effect) {
-            PendingFetch pending = requirePending(effect.key());
-            Objects.requireNonNull(pending.download).abandon();
-            pending.download = null;
-        }
-
-        @Override
-        public void serveCached(FetchEffect.ServeCached effect) {
-            Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
-            if (!queries.download(effect.key(), resources.downloadPool(), offer)) {
-                resources.downloadPool().offer(offer);
-            }
-        }
-
-        @Override
-        public void fail(FetchEffect.Fail effect) {
-            PendingFetch pending = requirePending(effect.key());
-            pending.copy.fail(failure(pending.name, effect.reason(), effect.fallback(), cause));
-        }
-
-        @Override
-        public void forget(FetchEffect.Forget effect) {
-            PendingFetch pending = requirePending(effect.key());
-            pendingByName.remove(StoredName.of(effect.key()));
-            if (pending.copy.isComplete()) {
-                pending.copy.markWriteFinished();
-                lookups.markStale(effect.key());
-            }
-            if (!pending.roomReserved.isDone()) {
-                var _ = pending.roomReserved.whenComplete(
-                        (_, _) -> group.runOnLoop(() -> releaseIfUnused(effect.key())));
-            }
-            releaseIfUnused(effect.key());
-        }
-
-        private void releaseIfUnused(String key) {
-            if (findPending(key) == null) {
-                store().space().release(key);
-            }
-        }
-
-        @Override
-        public void wake(FetchEffect.Wake effect) {
-            group.runOnLoop(Duration.ofNanos(effect.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
+    private void releaseIfUnused(String key) {
+        if (findPending(key) == null) {
+            store().space().release(key);
         }
     }
 

@@ -673,7 +673,7 @@ public final class GroupCore {
         }
         List<Effect> effects = attachment.handle(nowNanos, input);
         for (int i = 0; i < effects.size(); i++) {
-            effects.get(i).accept(treeEffects);
+            treeEffects.execute(effects.get(i));
         }
         pacing.setTreeSettled(attachment.isSettled());
         rosterBatch.flush();

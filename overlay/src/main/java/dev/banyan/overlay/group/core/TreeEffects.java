@@ -6,7 +6,7 @@ import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 
 /** Executes the effects of the {@code Attachment}, which maintains this node's position in the tree. Maps peers to link numbers. */
-final class TreeEffects implements Effect.Visitor {
+final class TreeEffects {
     private final GroupCore group;
     private final TreeLinks links;
     private final GroupActions actions;
@@ -19,13 +19,20 @@ final class TreeEffects implements Effect.Visitor {
         this.actions = actions;
     }
 
-    @Override
-    public void send(Effect.Send effect) {
-        actions.sendMail(effect.to(), effect.message());
+    void execute(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> actions.sendMail(send.to(), send.message());
+            case Effect.SendOnLink send -> sendOnLink(send);
+            case Effect.OfferCandidates _ -> throw new IllegalStateException("only the tree builder offers candidates");
+            case Effect.OpenLink open -> openLink(open);
+            case Effect.AcceptLink accept -> acceptLink(accept);
+            case Effect.RefuseLink refuse -> actions.refuse(refuse.peer(), refuse.reason());
+            case Effect.CloseLink close -> close(close.peer(), close.reason());
+            case Effect.Emit emit -> group.onTreeEvent(emit.event());
+        }
     }
 
-    @Override
-    public void sendOnLink(Effect.SendOnLink effect) {
+    private void sendOnLink(Effect.SendOnLink effect) {
         TreeLink link = links.linkTo(effect.to());
         if (link != null && link.isWritable()) {
             actions.send(link.number, effect.message());
@@ -33,32 +40,15 @@ final class TreeEffects implements Effect.Visitor {
         }
     }
 
-    @Override
-    public void offerCandidates(Effect.OfferCandidates effect) {
-        throw new IllegalStateException("only the tree builder offers candidates");
-    }
-
-    @Override
-    public void openLink(Effect.OpenLink effect) {
+    private void openLink(Effect.OpenLink effect) {
         close(effect.to(), "replaced");
         TreeLink link = links.add(effect.to(), LinkRole.PARENT, effect.dataAddress());
         actions.dial(link.number, effect.to(), effect.dataAddress(), effect.reservation(), effect.request());
     }
 
-    @Override
-    public void acceptLink(Effect.AcceptLink effect) {
+    private void acceptLink(Effect.AcceptLink effect) {
         close(effect.peer(), "replaced");
         actions.accept(links.add(effect.peer(), LinkRole.CHILD, "").number, effect.peer());
-    }
-
-    @Override
-    public void refuseLink(Effect.RefuseLink effect) {
-        actions.refuse(effect.peer(), effect.reason());
-    }
-
-    @Override
-    public void closeLink(Effect.CloseLink effect) {
-        close(effect.peer(), effect.reason());
     }
 
     private void close(NodeId peer, String reason) {
@@ -67,10 +57,5 @@ final class TreeEffects implements Effect.Visitor {
             actions.close(link.number, reason);
             group.linkRemoved(link, false);
         }
-    }
-
-    @Override
-    public void emit(Effect.Emit effect) {
-        group.onTreeEvent(effect.event());
     }
 }

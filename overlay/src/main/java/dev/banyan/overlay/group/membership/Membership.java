@@ -215,7 +215,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private final Wiring wiring;
     private final Cluster cluster;
-    private final Effects effects = new Effects();
     private final ClusterMembers members = new ClusterMembers();
     private final LeaveAccelerator leaveAccelerator;
     private final TimerScheduler<Command> timers;
@@ -307,8 +306,26 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> run(List<MembershipEffect> due) {
-        due.forEach(effect -> effect.accept(effects));
+        due.forEach(this::execute);
         return this;
+    }
+
+    private void execute(MembershipEffect effect) {
+        switch (effect) {
+            case MembershipEffect.Join join -> join(join);
+            case MembershipEffect.FoundCluster _ ->
+                cluster.manager().tell(new Join(cluster.selfMember().address()));
+            case MembershipEffect.Down down -> down(down);
+            case MembershipEffect.DownSelf _ ->
+                cluster.manager().tell(new Down(cluster.selfMember().address()));
+            case MembershipEffect.NodeEffect forNode -> wiring.host().accept(forNode);
+            case MembershipEffect.Probe probe -> sendProbes(probe.addresses());
+            case MembershipEffect.AskGroups ask ->
+                send(ask.addresses(), new GroupsAsked(getContext().getSelf()));
+            case MembershipEffect.CheckPorts check -> checkPorts(check);
+            case MembershipEffect.Diagnose diagnose -> diagnose(diagnose);
+            case MembershipEffect.Warn warn -> getContext().getLog().warn(warn.message());
+        }
     }
 
     private Behavior<Command> onTick() {
@@ -333,7 +350,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private Behavior<Command> probeUnsynchronisedPeers() {
         List<String> behind = wiring.coreNodes().membersToProbe();
         if (!behind.isEmpty()) {
-            effects.probe(new MembershipEffect.Probe(behind));
+            sendProbes(behind);
         }
         return this;
     }
@@ -399,7 +416,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             onGreeting(address, answer.greeting(), outdated, true);
             if (!hadPassed && releaseChecks.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
                 // Probe again, because the probe before the version check did not state this node's cluster.
-                effects.probe(new MembershipEffect.Probe(List.of(address)));
+                sendProbes(List.of(address));
             }
         });
     }
@@ -555,110 +572,72 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .map(role -> role.substring(prefix.length()));
     }
 
-    private final class Effects implements MembershipEffect.Visitor {
-        @Override
-        public void join(MembershipEffect.Join effect) {
-            // JoinSeedNodes compares configurations at each attempt and drops a late welcome, so it never completes
-            // when a hundred nodes ask one seed. The probe has already compared the versions.
-            cluster.manager().tell(new Join(addressOf(effect.address())));
-            joinRequested = true;
-        }
+    private void join(MembershipEffect.Join effect) {
+        // JoinSeedNodes compares configurations at each attempt and drops a late welcome, so it never completes
+        // when a hundred nodes ask one seed. The probe has already compared the versions.
+        cluster.manager().tell(new Join(addressOf(effect.address())));
+        joinRequested = true;
+    }
 
-        private Address addressOf(String hostPort) {
-            return AddressFromURIString.parse(uriOf(hostPort));
-        }
+    private Address addressOf(String hostPort) {
+        return AddressFromURIString.parse(uriOf(hostPort));
+    }
 
-        private String uriOf(String hostPort) {
-            return "pekko://" + getContext().getSystem().name() + "@" + hostPort;
-        }
+    private String uriOf(String hostPort) {
+        return "pekko://" + getContext().getSystem().name() + "@" + hostPort;
+    }
 
-        @Override
-        public void foundCluster(MembershipEffect.FoundCluster effect) {
-            cluster.manager().tell(new Join(cluster.selfMember().address()));
-        }
+    private void down(MembershipEffect.Down effect) {
+        getContext().getLog().info("downing {}", effect.addresses());
+        effect.addresses().forEach(address -> cluster.manager().tell(new Down(addressOf(address))));
+    }
 
-        @Override
-        public void down(MembershipEffect.Down effect) {
-            getContext().getLog().info("downing {}", effect.addresses());
-            effect.addresses().forEach(address -> cluster.manager().tell(new Down(addressOf(address))));
-        }
-
-        @Override
-        public void downSelf(MembershipEffect.DownSelf effect) {
-            cluster.manager().tell(new Down(cluster.selfMember().address()));
-        }
-
-        @Override
-        public void nodeEffect(MembershipEffect.NodeEffect effect) {
-            wiring.host().accept(effect);
-        }
-
-        @Override
-        public void probe(MembershipEffect.Probe effect) {
-            ClusterSize size = wiring.core().size();
-            for (String address : effect.addresses()) {
-                if (!releaseChecks.failedRecentTest(now(), address)) {
-                    // State the cluster's size only after the version check, because an outdated node would leave its
-                    // cluster for a larger one.
-                    Greeting own = greeting(
-                            WireVersions.OWN, releaseChecks.passedRecentTest(now(), address) ? size : noCluster());
-                    send(
-                            List.of(address),
-                            new Hailed(getContext().getSelf(), address(), noCluster(), Optional.of(own)));
-                }
+    private void sendProbes(List<String> addresses) {
+        ClusterSize size = wiring.core().size();
+        for (String address : addresses) {
+            if (!releaseChecks.failedRecentTest(now(), address)) {
+                // State the cluster's size only after the version check, because an outdated node would leave its
+                // cluster for a larger one.
+                Greeting own =
+                        greeting(WireVersions.OWN, releaseChecks.passedRecentTest(now(), address) ? size : noCluster());
+                send(List.of(address), new Hailed(getContext().getSelf(), address(), noCluster(), Optional.of(own)));
             }
         }
+    }
 
-        private void send(List<String> addresses, Command message) {
-            ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
-            for (String address : addresses) {
-                String path = uriOf(address) + "/user/" + ACTOR_NAME;
-                if (stoppedPeers.needsActorSelection(address)) {
-                    getContext()
-                            .getSystem()
-                            .classicSystem()
-                            .actorSelection(path)
-                            .tell(message, null);
-                } else {
-                    resolver.<Command>resolveActorRef(path).tell(message);
-                }
+    private void send(List<String> addresses, Command message) {
+        ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
+        for (String address : addresses) {
+            String path = uriOf(address) + "/user/" + ACTOR_NAME;
+            if (stoppedPeers.needsActorSelection(address)) {
+                getContext().getSystem().classicSystem().actorSelection(path).tell(message, null);
+            } else {
+                resolver.<Command>resolveActorRef(path).tell(message);
             }
         }
+    }
 
-        @Override
-        public void askGroups(MembershipEffect.AskGroups effect) {
-            send(effect.addresses(), new GroupsAsked(getContext().getSelf()));
+    private void checkPorts(MembershipEffect.CheckPorts effect) {
+        for (String address : effect.addresses()) {
+            runBlocking(() -> new PortChecked(address, ControlPort.checkPort(address)));
         }
+    }
 
-        @Override
-        public void checkPorts(MembershipEffect.CheckPorts effect) {
-            for (String address : effect.addresses()) {
-                runBlocking(() -> new PortChecked(address, ControlPort.checkPort(address)));
-            }
+    private void diagnose(MembershipEffect.Diagnose effect) {
+        String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
+        for (String address : effect.addresses()) {
+            runBlocking(() -> new Diagnosed(
+                    address,
+                    ControlPort.tlsMismatch(address, transport.equals("tls-tcp"))
+                            .or(() -> wiring.tls()
+                                    .flatMap(handshake -> ControlPort.certificateRejection(address, handshake)))));
         }
+    }
 
-        @Override
-        public void diagnose(MembershipEffect.Diagnose effect) {
-            String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
-            for (String address : effect.addresses()) {
-                runBlocking(() -> new Diagnosed(
-                        address,
-                        ControlPort.tlsMismatch(address, transport.equals("tls-tcp"))
-                                .or(() -> wiring.tls()
-                                        .flatMap(handshake -> ControlPort.certificateRejection(address, handshake)))));
-            }
-        }
-
-        /** Runs a blocking check, which must not throw, and sends its result to this actor. */
-        private void runBlocking(Supplier<Command> check) {
-            Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-            ActorRef<Command> self = getContext().getSelf();
-            blocking.execute(() -> self.tell(check.get()));
-        }
-
-        @Override
-        public void warn(MembershipEffect.Warn effect) {
-            getContext().getLog().warn(effect.message());
-        }
+    /** Runs a blocking check, which must not throw, and sends its result to this actor. */
+    private void runBlocking(Supplier<Command> check) {
+        Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        ActorRef<Command> self = getContext().getSelf();
+        blocking.execute(() -> self.tell(check.get()));
     }
 }

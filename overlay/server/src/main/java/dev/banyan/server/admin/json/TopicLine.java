@@ -117,31 +117,35 @@ public record TopicLine(
                     REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
         String who = delivery.publisher().toString();
-        if (delivery instanceof Delivery.Message<byte[]> message) {
-            String text = Payloads.utf8OrNull(message.value());
-            return new TopicLine(
-                    MESSAGE,
-                    who,
-                    message.number(),
-                    message.publishedAt().toString(),
-                    text,
-                    text == null ? Base64.getEncoder().encodeToString(message.value()) : null,
-                    message.headers().isEmpty() ? null : headersAsText(message.headers()),
-                    null,
-                    null,
-                    null,
-                    null,
-                    topic,
-                    null,
-                    null);
-        }
-        if (delivery instanceof Delivery.Gap<byte[]> gap) {
-            String why = gap.reason().name();
-            return new TopicLine(
-                    GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null, null);
-        }
-        String why = ((Delivery.PublisherEnded<byte[]>) delivery).cause().name();
-        return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null, null);
+        return switch (delivery) {
+            case Delivery.Message<byte[]> message -> {
+                String text = Payloads.utf8OrNull(message.value());
+                yield new TopicLine(
+                        MESSAGE,
+                        who,
+                        message.number(),
+                        message.publishedAt().toString(),
+                        text,
+                        text == null ? Base64.getEncoder().encodeToString(message.value()) : null,
+                        message.headers().isEmpty() ? null : headersAsText(message.headers()),
+                        null,
+                        null,
+                        null,
+                        null,
+                        topic,
+                        null,
+                        null);
+            }
+            case Delivery.Gap<byte[]> gap -> {
+                String why = gap.reason().name();
+                yield new TopicLine(
+                        GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null, null);
+            }
+            case Delivery.PublisherEnded<byte[]> end -> {
+                String why = end.cause().name();
+                yield new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null, null);
+            }
+        };
     }
 
     private static Map<String, String> headersAsText(Headers headers) {

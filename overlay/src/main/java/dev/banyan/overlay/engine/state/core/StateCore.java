@@ -179,7 +179,16 @@ public final class StateCore {
     public void received(long now, int link, StateMessage message) {
         Neighbour from = neighbours.get(link);
         if (from != null) {
-            message.accept(new Dispatch(now, from));
+            switch (message) {
+                case StateMessage.Whole whole -> reconciler.received(from, whole);
+                case StateMessage.Buckets buckets -> reconciler.received(from, buckets);
+                case StateMessage.Versions versions -> reconciler.received(from, versions);
+                case StateMessage.Wanted wanted -> reconciler.received(from, wanted);
+                case StateMessage.Changes changes -> receiver.received(now, from, changes);
+                case StateMessage.Taken _ -> sender.acknowledged(from);
+                case StateMessage.Asked asked -> queries.route(now, asked, from);
+                case StateMessage.Answers answers -> queries.responsesReceived(now, from.link, answers);
+            }
             sender.flush(now);
         }
     }
@@ -200,55 +209,5 @@ public final class StateCore {
         departures.announceDueDepartures(now);
         queries.tick(now);
         sender.flush(now);
-    }
-
-    private final class Dispatch implements StateMessage.Visitor {
-        private final long now;
-        private final Neighbour from;
-
-        Dispatch(long now, Neighbour from) {
-            this.now = now;
-            this.from = from;
-        }
-
-        @Override
-        public void whole(StateMessage.Whole message) {
-            reconciler.received(from, message);
-        }
-
-        @Override
-        public void buckets(StateMessage.Buckets message) {
-            reconciler.received(from, message);
-        }
-
-        @Override
-        public void versions(StateMessage.Versions message) {
-            reconciler.received(from, message);
-        }
-
-        @Override
-        public void wanted(StateMessage.Wanted message) {
-            reconciler.received(from, message);
-        }
-
-        @Override
-        public void changes(StateMessage.Changes message) {
-            receiver.received(now, from, message);
-        }
-
-        @Override
-        public void taken(StateMessage.Taken message) {
-            sender.acknowledged(from);
-        }
-
-        @Override
-        public void asked(StateMessage.Asked message) {
-            queries.route(now, message, from);
-        }
-
-        @Override
-        public void answers(StateMessage.Answers message) {
-            queries.responsesReceived(now, from.link, message);
-        }
     }
 }

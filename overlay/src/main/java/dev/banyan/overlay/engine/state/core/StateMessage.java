@@ -6,15 +6,8 @@ import java.util.Optional;
 
 /** The messages of the state protocol. They travel over tree links, reliably and in order. */
 public sealed interface StateMessage {
-    void accept(Visitor visitor);
-
     /** Starts a round of anti-entropy, with the digest of the sender's whole replica. */
-    record Whole(long digest) implements StateMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.whole(this);
-        }
-    }
+    record Whole(long digest) implements StateMessage {}
 
     /** The digests of the sender's buckets; 0 for an empty one. */
     record Buckets(List<Long> digests) implements StateMessage {
@@ -25,11 +18,6 @@ public sealed interface StateMessage {
                         "received digests of " + digests.size() + " buckets; expected " + Entries.BUCKETS);
             }
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.buckets(this);
-        }
     }
 
     /** The versions in one of the sender's buckets. */
@@ -39,11 +27,6 @@ public sealed interface StateMessage {
             if (bucket < 0 || bucket >= Entries.BUCKETS) {
                 throw new IllegalArgumentException("versions in bucket " + bucket + " of " + Entries.BUCKETS);
             }
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.versions(this);
         }
     }
 
@@ -59,11 +42,6 @@ public sealed interface StateMessage {
         public Wanted {
             keys = List.copyOf(keys);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.wanted(this);
-        }
     }
 
     /** A batch of updates. If {@code more} follow, the receiver acknowledges the batch with {@link Taken}. */
@@ -72,20 +50,10 @@ public sealed interface StateMessage {
             presences = List.copyOf(presences);
             entries = List.copyOf(entries);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.changes(this);
-        }
     }
 
     /** Acknowledges a batch of {@link Changes}, for flow control. */
-    record Taken() implements StateMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.taken(this);
-        }
-    }
+    record Taken() implements StateMessage {}
 
     /**
      * One attempt (wave) of a query. The receiver forwards it to its other neighbours, and returns their responses with its own.
@@ -130,22 +98,12 @@ public sealed interface StateMessage {
         Asked laterWave(int wavesLater, long millis, List<String> missing) {
             return new Asked(id, wave + wavesLater, topic, question, millis, missing);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.asked(this);
-        }
     }
 
     /** Responses to a wave. {@code last} says that no more will come from the sender's side of the tree. */
     record Answers(long id, int wave, List<Answer> answers, boolean last) implements StateMessage {
         public Answers {
             answers = List.copyOf(answers);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.answers(this);
         }
     }
 
@@ -168,23 +126,5 @@ public sealed interface StateMessage {
                     + value.map(it -> it.bytes().length).orElse(0)
                     + failure.map(WireBytes::of).orElse(0);
         }
-    }
-
-    interface Visitor {
-        void whole(Whole message);
-
-        void buckets(Buckets message);
-
-        void versions(Versions message);
-
-        void wanted(Wanted message);
-
-        void changes(Changes message);
-
-        void taken(Taken message);
-
-        void asked(Asked message);
-
-        void answers(Answers message);
     }
 }

@@ -4,73 +4,24 @@ import java.util.List;
 
 /** An action that a {@link MembershipCore} requires of its host. */
 public sealed interface MembershipEffect {
-    interface Visitor {
-        void join(Join effect);
-
-        void foundCluster(FoundCluster effect);
-
-        void down(Down effect);
-
-        void downSelf(DownSelf effect);
-
-        void nodeEffect(NodeEffect effect);
-
-        void diagnose(Diagnose effect);
-
-        void askGroups(AskGroups effect);
-
-        void warn(Warn effect);
-
-        void probe(Probe effect);
-
-        void checkPorts(CheckPorts effect);
-    }
-
-    void accept(Visitor visitor);
-
     /** Joins the cluster of the node at this {@code host:port}, and cancels any other attempt. */
-    record Join(String address) implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.join(this);
-        }
-    }
+    record Join(String address) implements MembershipEffect {}
 
     /** Starts a new cluster, by joining this node to itself. */
-    record FoundCluster() implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.foundCluster(this);
-        }
-    }
+    record FoundCluster() implements MembershipEffect {}
 
     /** Downs members that are in another partition, or at one end of a broken path. */
     record Down(List<String> addresses) implements MembershipEffect {
         public Down {
             addresses = List.copyOf(addresses);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.down(this);
-        }
     }
 
     /** Downs this node, so that the other members do not wait for it; {@link MembershipCore#selfRemoved} follows. */
-    record DownSelf() implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.downSelf(this);
-        }
-    }
+    record DownSelf() implements MembershipEffect {}
 
     /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */
-    sealed interface NodeEffect extends MembershipEffect {
-        @Override
-        default void accept(Visitor visitor) {
-            visitor.nodeEffect(this);
-        }
-    }
+    sealed interface NodeEffect extends MembershipEffect {}
 
     /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
     record Rebuild(String cause) implements NodeEffect {}
@@ -93,22 +44,12 @@ public sealed interface MembershipEffect {
         public Probe {
             addresses = List.copyOf(addresses);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.probe(this);
-        }
     }
 
     /** Tests whether the ports are open; {@link MembershipCore#portChecked} follows for each. */
     record CheckPorts(List<String> addresses) implements MembershipEffect {
         public CheckPorts {
             addresses = List.copyOf(addresses);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.checkPorts(this);
         }
     }
 
@@ -117,11 +58,6 @@ public sealed interface MembershipEffect {
         public Diagnose {
             addresses = List.copyOf(addresses);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.diagnose(this);
-        }
     }
 
     /** Asks these members which groups they are in; {@link MembershipCore#groupsReceived} follows. */
@@ -129,17 +65,7 @@ public sealed interface MembershipEffect {
         public AskGroups {
             addresses = List.copyOf(addresses);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.askGroups(this);
-        }
     }
 
-    record Warn(String message) implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.warn(this);
-        }
-    }
+    record Warn(String message) implements MembershipEffect {}
 }

@@ -4,9 +4,6 @@ import dev.banyan.tree.protocol.NodeId;
 
 /** The purpose of a link. Two nodes may be connected by several links at once, of the same or different kinds. */
 public sealed interface LinkKind {
-    /** Dispatches on the kind. */
-    <R> R accept(Visitor<R> visitor);
-
     /**
      * A tree link, which the child dials. The child has either reserved one of the parent's slots beforehand, or
      * requests one in the handshake.
@@ -22,11 +19,6 @@ public sealed interface LinkKind {
         /** Creates the kind for a reserved slot. */
         public Tree(long reservation) {
             this(reservation, "");
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.tree(this);
         }
     }
 
@@ -45,11 +37,6 @@ public sealed interface LinkKind {
                         + " characters and must not be blank, had " + transferId.length());
             }
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.bulk(this);
-        }
     }
 
     /**
@@ -57,12 +44,7 @@ public sealed interface LinkKind {
      * refuse such links. Only {@code banyan doctor} dials one, to find out from the handshake whether the peer belongs
      * to another cluster.
      */
-    record Repair() implements LinkKind {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.repair(this);
-        }
-    }
+    record Repair() implements LinkKind {}
 
     /**
      * A mail link, which carries the control messages of an edge node in both directions and for all groups. It has no pings. Its
@@ -82,21 +64,5 @@ public sealed interface LinkKind {
         public static boolean isIntendedPeer(NodeId wanted, NodeId actual) {
             return wanted.equals(ANY_NODE) || wanted.name().equals(actual.name());
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.mail(this);
-        }
-    }
-
-    /** One method per kind. */
-    interface Visitor<R> {
-        R tree(Tree kind);
-
-        R bulk(Bulk kind);
-
-        R repair(Repair kind);
-
-        R mail(Mail kind);
     }
 }

@@ -47,14 +47,20 @@ public final class HandshakeCodec {
         map.put("group", hello.group());
         map.put("from", node(hello.from()));
         map.put("to", node(hello.to()));
-        map.put("kind", hello.kind().accept(new KindName()));
-        if (hello.kind() instanceof LinkKind.Tree tree) {
-            map.put("reservation", tree.reservation());
-            if (!tree.request().isEmpty()) {
-                map.put("request", tree.request());
+        switch (hello.kind()) {
+            case LinkKind.Tree tree -> {
+                map.put("kind", "tree");
+                map.put("reservation", tree.reservation());
+                if (!tree.request().isEmpty()) {
+                    map.put("request", tree.request());
+                }
             }
-        } else if (hello.kind() instanceof LinkKind.Bulk bulk) {
-            map.put("transfer", bulk.transferId());
+            case LinkKind.Bulk bulk -> {
+                map.put("kind", "bulk");
+                map.put("transfer", bulk.transferId());
+            }
+            case LinkKind.Repair _ -> map.put("kind", "repair");
+            case LinkKind.Mail _ -> map.put("kind", "mail");
         }
         byte[] body = CborMaps.encode(map);
         byte[] payload = new byte[MAGIC.length + body.length];
@@ -212,28 +218,5 @@ public final class HandshakeCodec {
 
     private static HandshakeException badHandshake(String message) {
         return new HandshakeException(LinkReason.BAD_HANDSHAKE, message);
-    }
-
-    /** The wire name of a link kind. */
-    private record KindName() implements LinkKind.Visitor<String> {
-        @Override
-        public String tree(LinkKind.Tree kind) {
-            return "tree";
-        }
-
-        @Override
-        public String bulk(LinkKind.Bulk kind) {
-            return "bulk";
-        }
-
-        @Override
-        public String repair(LinkKind.Repair kind) {
-            return "repair";
-        }
-
-        @Override
-        public String mail(LinkKind.Mail kind) {
-            return "mail";
-        }
     }
 }
