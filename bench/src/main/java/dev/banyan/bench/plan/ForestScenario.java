@@ -99,7 +99,7 @@ public record ForestScenario(
         SplittableRandom random = new SplittableRandom(seed);
         List<Integer> leavers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            leavers.add(others.remove(random.nextInt(others.size())));
+            leavers.add(others.remove(/* index */ random.nextInt(others.size())));
         }
         return leavers;
     }

@@ -284,6 +284,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // as in TreeFrames, which encodes each instance once
     public void send(int link, TransferMessage message) {
         if (message != latest) {
             latest = message;

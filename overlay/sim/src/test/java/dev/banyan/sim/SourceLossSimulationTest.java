@@ -100,7 +100,7 @@ class SourceLossSimulationTest {
         /** With an even seed, the source is the root. */
         Scenario(long seed, int regions, String settings) {
             sim = new SitedGroup(seed, regions, 1, MEMBERS, settings).formed();
-            source = others.remove(seed % 2 == 0 ? 0 : sim.random.nextInt(1, MEMBERS));
+            source = others.remove(/* index */ seed % 2 == 0 ? 0 : sim.random.nextInt(1, MEMBERS));
             id = sim.node(source).transfers().nextId();
             Collections.shuffle(others, new Random(seed));
             sim.simulation.limitUplink(source, 20_000_000);

@@ -77,6 +77,7 @@ final class TreeFrames {
     }
 
     /** As {@link #encode(TreeMessage)}. Caches the last frame, so that a message for several neighbours is encoded once. */
+    @SuppressWarnings("ReferenceEquality") // comparing by identity is fast; an equal message is merely encoded again
     Optional<Encoded> encode(TransferMessage message) {
         if (message != cachedMessage) {
             cachedFrame = ifWithinLimit(

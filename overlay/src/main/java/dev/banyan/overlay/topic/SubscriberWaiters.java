@@ -39,6 +39,7 @@ final class SubscriberWaiters {
         return reached;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the future identifies its waiter
     private synchronized void timedOut(CompletableFuture<Done> reached, int count, Duration atMost) {
         if (waiters.removeIf(other -> other.reached() == reached)) {
             OverlayException error = error(count, "after " + Durations.format(atMost));

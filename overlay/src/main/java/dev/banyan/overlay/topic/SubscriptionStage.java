@@ -63,7 +63,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     private static boolean skipsUndecodable(Attributes attributes, OverlayException undecodable) {
         return attributes
                 .getAttribute(ActorAttributes.SupervisionStrategy.class)
-                .map(strategy -> strategy.decider().apply(undecodable) != Supervision.stop())
+                .map(strategy -> !Supervision.stop().equals(strategy.decider().apply(undecodable)))
                 .orElse(false);
     }
 

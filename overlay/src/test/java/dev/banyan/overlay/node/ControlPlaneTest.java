@@ -93,7 +93,8 @@ class ControlPlaneTest {
                     .manager()
                     .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + downed.controlAddress())));
 
-            await("another ActorSystem at " + downed).until(() -> downed.system() != former);
+            await("another ActorSystem at " + downed)
+                    .until(() -> !downed.system().equals(former));
             assertThat(followed.get(SOON.toSeconds(), TimeUnit.SECONDS))
                     .as("what somebody starts in meanwhile")
                     .isSameAs(downed.system());

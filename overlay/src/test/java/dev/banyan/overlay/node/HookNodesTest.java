@@ -30,10 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hooks of real nodes: what the sender hears of them. Each test has a group of its own: a chain below "a". */
 @Tag("long")
 class HookNodesTest {
-    /** Deploys what has arrived, unless that says how to fail. */
-    private static final String SCRIPT =
-            "echo \"$BANYAN_SOURCE $BANYAN_NAME\" >> %s; [ -d \"$BANYAN_PATH\" ]" + " || . \"$BANYAN_PATH\"";
-
     @TempDir
     static Path directory;
 
@@ -47,6 +43,12 @@ class HookNodesTest {
         }
     }
 
+    /** Deploys what has arrived, unless that says how to fail. */
+    private static String script(Path log) {
+        return "echo \"$BANYAN_SOURCE $BANYAN_NAME\" >> %s; [ -d \"$BANYAN_PATH\" ] || . \"$BANYAN_PATH\""
+                .formatted(log);
+    }
+
     @AfterAll
     static void stop() {
         nodes.close();
@@ -57,7 +59,7 @@ class HookNodesTest {
                         "banyan.state-directory",
                         directory.resolve("state-" + name).toString())
                 .with("banyan.security.insecure", true)
-                .with("banyan.receive.hook", List.of("/bin/sh", "-c", SCRIPT.formatted(log(name))))
+                .with("banyan.receive.hook", List.of("/bin/sh", "-c", script(log(name))))
                 .with("banyan.receive.hook-from", List.of("a"));
     }
 

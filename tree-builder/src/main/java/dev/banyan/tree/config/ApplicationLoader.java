@@ -26,7 +26,7 @@ public final class ApplicationLoader {
      */
     public static ClassLoader find() {
         ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return ofThread != null && ofThread != LIBRARY_LOADER.getParent() && seesThisClass(ofThread)
+        return ofThread != null && !ofThread.equals(LIBRARY_LOADER.getParent()) && seesThisClass(ofThread)
                 ? ofThread
                 : LIBRARY_LOADER;
     }

@@ -21,6 +21,7 @@ final class UncommentedFile extends URLStreamHandler {
     }
 
     /** Returns a URL with the same string form, which serves the stripped content. */
+    @SuppressWarnings("deprecation") // URL.of accepts neither a space in a path nor another handler for file:
     static URL of(URL original) throws MalformedURLException {
         return new URL(null, original.toString(), new UncommentedFile(original));
     }

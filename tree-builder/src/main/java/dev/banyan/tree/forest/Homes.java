@@ -109,7 +109,7 @@ final class Homes {
         Comparator<Integer> order = nearestTo(group.getFirst(), delays);
         while (group.size() < stripes && !unassigned.isEmpty()) {
             Integer nearest = unassigned.stream().min(order).orElseThrow();
-            unassigned.remove(nearest);
+            unassigned.remove(/* element */ nearest);
             group.add(nearest);
         }
         group.sort(Comparator.comparingInt(roster::childLimitOf).reversed());

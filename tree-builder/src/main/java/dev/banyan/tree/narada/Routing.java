@@ -2,6 +2,7 @@ package dev.banyan.tree.narada;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +124,7 @@ final class Routing {
         for (int hop : via.advertised.hops[to.indexAtNextHop]) {
             path.add(via.advertised.members[hop]);
         }
-        return path;
+        return Collections.unmodifiableList(path);
     }
 
     /**

@@ -60,6 +60,7 @@ final class Refinement {
     }
 
     /** Probes the alternatives round-robin, less often once each has been sent {@link #FAST_PROBES} probes. */
+    @SuppressWarnings("ReferenceEquality") // another array starts the probes again, even if it is equal
     private void probe(Peer[] alternatives) {
         if (alternatives != probed) {
             probed = alternatives;

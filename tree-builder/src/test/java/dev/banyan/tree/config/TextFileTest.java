@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +22,7 @@ class TextFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void everyUnicodeEncodingAndLineEndGivesTheSameText(String charset) throws IOException {
+    void everyUnicodeEncodingAndLineEndGivesTheSameText(Charset charset) throws IOException {
         for (String mark : List.of("", "\uFEFF")) {
             assertThat(read(mark.getBytes(charset))).isEmpty();
             for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {

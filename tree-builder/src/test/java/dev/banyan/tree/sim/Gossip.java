@@ -52,7 +52,7 @@ final class Gossip implements SimProcess {
             if (open) {
                 effects.add(new SimEffect.SendOnLink(1, "chunk", 16 * 1024));
             }
-            return effects;
+            return List.copyOf(effects);
         }
         return List.of();
     }

@@ -33,7 +33,7 @@ public final class FlatMetrics {
     }
 
     private static void flatten(String prefix, JsonNode node, Map<String, JsonNode> flat) {
-        node.fields().forEachRemaining(field -> {
+        node.properties().forEach(field -> {
             if (field.getValue().isObject()) {
                 flatten(prefix + field.getKey() + ".", field.getValue(), flat);
             } else {

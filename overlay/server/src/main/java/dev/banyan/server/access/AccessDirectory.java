@@ -100,7 +100,7 @@ public record AccessDirectory(Path path) {
         } catch (NoSuchFileException e) {
             return List.of();
         }
-        return grants;
+        return List.copyOf(grants);
     }
 
     /** Stores a grant, replacing any with its name. */

@@ -77,6 +77,7 @@ public final class Failures {
      * Reports a failed command. Expected failures show only their message; bugs also show their type. An invalid
      * setting is a usage error.
      */
+    @SuppressWarnings("IfChainToSwitch") // a switch would load all its classes first
     public static int show(Console console, Throwable error, boolean withStackTrace) {
         int exitCode = ExitCode.FAILED;
         // Checked first, because the classes named below may be missing as well.

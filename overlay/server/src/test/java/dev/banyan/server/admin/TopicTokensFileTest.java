@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ class TopicTokensFileTest {
     Path directory;
 
     private List<?> read(String text, String charset) throws IOException {
-        Path file = Files.write(directory.resolve("tokens.conf"), text.getBytes(charset));
+        Path file = Files.write(directory.resolve("tokens.conf"), text.getBytes(Charset.forName(charset)));
         return TopicTokensFile.read(
                 Section.at(ConfigFactory.parseMap(Map.of("admin.file", file.toString())), "admin"), "file");
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's end of one bulk link, a connection that carries a transfer's chunks. The {@link LinkListener} callbacks run on the link's
- * event loop, and the accessors on the transfer's loop. Each received frame is passed to {@link TransferCore} in a separate task, so that
+ * event loop, and the accessors on the transfer's loop. Each received frame is passed to {@code TransferCore} in a separate task, so that
  * a frame never interrupts the execution of an effect.
  */
 final class BulkLinkPort implements LinkListener {
@@ -77,7 +77,7 @@ final class BulkLinkPort implements LinkListener {
         boolean spreads = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
                 && StreamSupport.stream(loops.spliterator(), false).count() >= SPREAD_LOOPS_MIN;
         this.loop = spreads ? loops.next() : wiring.loop();
-        this.sharesLoop = loop == wiring.loop();
+        this.sharesLoop = loop.equals(wiring.loop());
         this.peer = peer;
         this.role = role;
         this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());

@@ -38,7 +38,7 @@ final class ProgressPublisher {
         this.knownBytes = knownBytes;
         this.verified = parts.file().verifyingView(parts.pages()::digestOf);
         this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
-        this.feedsSink = !parts.file().isOriginal() && wiring.listener().sink() != ContentSink.NONE;
+        this.feedsSink = !parts.file().isOriginal() && !wiring.listener().sink().equals(ContentSink.NONE);
         this.published = snapshot();
     }
 

@@ -91,7 +91,7 @@ public final class LiveCodec {
             boolean more = frame instanceof LiveFrame.Report && i < parts.size() - 1;
             payloads.add(encode(parts.get(i), LiveFrameSize.of(parts.get(i)), more));
         }
-        return payloads;
+        return List.copyOf(payloads);
     }
 
     private ByteBuf encode(LiveFrame frame, int bytes, boolean more) {

@@ -81,7 +81,7 @@ final class HookRecords {
         } catch (IOException | DirectoryIteratorException e) {
             LOG.error("pending hooks will not run: cannot read {}: {}", directory, e.toString());
         }
-        return records;
+        return List.copyOf(records);
     }
 
     private static void discard(Path file) {

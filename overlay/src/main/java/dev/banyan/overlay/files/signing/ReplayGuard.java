@@ -216,7 +216,7 @@ final class ReplayGuard {
                 LOG.warn("ignoring a damaged line of {}: {}; {}", file, e.getMessage(), REPLAY_RISK);
             }
         }
-        return positions;
+        return List.copyOf(positions);
     }
 
     /** @param required whether a failure must stop the transfer */

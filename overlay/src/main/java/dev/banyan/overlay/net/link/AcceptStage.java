@@ -164,7 +164,7 @@ final class AcceptStage implements Stage, OfferedLink {
      */
     private void openOnListenerLoop(LinkListener listener) {
         EventLoop target = listener.loop().orElse(connection.loop());
-        if (finished || target == connection.loop()) {
+        if (finished || target.equals(connection.loop())) {
             open(listener);
         } else {
             timeout.cancel();

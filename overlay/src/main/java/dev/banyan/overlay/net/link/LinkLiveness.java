@@ -275,7 +275,7 @@ public final class LinkLiveness {
             boolean keepAlive = keepAliveNanos > 0 && ++keepAlives % KEEP_ALIVES_PER_PING != 0;
             actions.add(keepAlive ? Action.KEEP_ALIVE : Action.PING);
         }
-        return actions;
+        return List.copyOf(actions);
     }
 
     /** The time at which {@link #takeDueActions} next returns an action, unless bytes are received or sent first. */

@@ -88,6 +88,7 @@ final class LinkRuntime {
         return selfByGroup.getOrDefault(group, identity.node());
     }
 
+    @SuppressWarnings("ReferenceEquality") // NONE is a marker
     boolean isEmulated() {
         return emulation != EmulatedNetwork.NONE;
     }

@@ -59,7 +59,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator allocator) {
             // Bulk links use the pool FILES. Test the channel's allocator, because the epoll transport wraps the
             // argument.
-            return bulkBufferBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
+            return bulkBufferBytes > BYTES_MAX && config != null && BufferPools.FILES.equals(config.getAllocator())
                     ? allocator.ioBuffer(bulkBufferBytes)
                     : super.allocate(allocator);
         }

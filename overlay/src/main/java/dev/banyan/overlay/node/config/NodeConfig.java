@@ -106,6 +106,7 @@ public final class NodeConfig {
     }
 
     /** Returns Banyan's own {@code reference.conf}, which is in the same jar as this class. */
+    @SuppressWarnings("deprecation") // a class loader's URL need not be a valid URI, as with a space in its path
     private static URL ownDefaults() {
         String name = '/' + NodeConfig.class.getName().replace('.', '/') + ".class";
         String here = Objects.requireNonNull(NodeConfig.class.getResource(name)).toString();

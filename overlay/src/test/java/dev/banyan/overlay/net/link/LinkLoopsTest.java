@@ -78,7 +78,7 @@ class LinkLoopsTest {
             client.getOutputStream().write(0);
             assertThat(client.getInputStream().read()).isZero();
             long thread =
-                    flood.loop.submit(() -> Thread.currentThread().getId()).get();
+                    flood.loop.submit(() -> Thread.currentThread().threadId()).get();
             flood.loop.execute(flood);
 
             long begin = THREADS.getThreadCpuTime(thread);

@@ -60,6 +60,6 @@ class SocketErrorsTest {
     }
 
     private static Throwable connecting(int number) {
-        return catchThrowable(() -> Errors.throwConnectException("connect", number));
+        return catchThrowable(() -> Errors.handleConnectErrno("connect", number));
     }
 }

@@ -64,7 +64,7 @@ final class OciLayout {
                         entry.path("digest").asText(), entry, () -> manifests.read(manifests.verifiedBlob(entry)))));
             }
         }
-        return images;
+        return List.copyOf(images);
     }
 
     private static String label(JsonNode entry) {

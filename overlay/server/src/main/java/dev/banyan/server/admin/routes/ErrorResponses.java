@@ -127,7 +127,7 @@ final class ErrorResponses {
 
     private static HttpResponse tooLong(AdminSettings settings) {
         return Responses.error(
-                StatusCodes.PAYLOAD_TOO_LARGE,
+                StatusCodes.CONTENT_TOO_LARGE,
                 "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
     }
 

@@ -183,7 +183,7 @@ final class PublishRoutes extends AllDirectives {
 
     private RefusedException tooLarge() {
         return new RefusedException(
-                StatusCodes.PAYLOAD_TOO_LARGE,
+                StatusCodes.CONTENT_TOO_LARGE,
                 "the body, or the sum of its messages with their headers, exceeds " + backend.messageBytesMax()
                         + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
     }

@@ -65,7 +65,7 @@ final class WebSocketPings extends GraphStage<FlowShape<SslTlsOutbound, SslTlsOu
                 });
             }
 
-            /** Passes on an element if there is demand. The element waits in the inlet if a ping has used up the demand. */
+            // Passes on an element if there is demand. The element waits in the inlet if a ping has used up the demand.
             private void forward() {
                 if (isAvailable(in) && isAvailable(out)) {
                     push(out, grab(in));

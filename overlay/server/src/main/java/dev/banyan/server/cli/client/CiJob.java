@@ -59,7 +59,10 @@ record CiJob(Map<String, String> environment) {
                             + " id-token: write' to the job; elsewhere, put the ID token into " + ID_TOKEN_VARIABLE);
         }
         return requestGitHubToken(
-                new URL(url.get()), bearer.get(), environment.getOrDefault("BANYAN_ID_AUDIENCE", "banyan"), notes);
+                HttpsEndpoint.url(null, url.get()),
+                bearer.get(),
+                environment.getOrDefault("BANYAN_ID_AUDIENCE", "banyan"),
+                notes);
     }
 
     private String requestGitHubToken(URL url, String bearer, String audience, Consumer<String> notes)

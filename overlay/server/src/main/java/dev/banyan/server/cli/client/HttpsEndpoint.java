@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.MalformedURLException;
 import java.net.Proxy;
 import java.net.URL;
 import java.net.UnknownHostException;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Sends HTTPS requests to one server, directly or through the proxy that the environment names for it. Connections are reused. Thread-safe. */
 final class HttpsEndpoint {
@@ -69,6 +71,12 @@ final class HttpsEndpoint {
                 pinned.orElseGet(HttpsURLConnection::getDefaultSSLSocketFactory), target, proxy);
     }
 
+    /** Parses a URL, which may be relative to {@code base}. */
+    @SuppressWarnings("deprecation") // URI rejects characters that servers accept, such as | and {
+    static URL url(@Nullable URL base, String text) throws MalformedURLException {
+        return new URL(base, text);
+    }
+
     /** The {@code host:port} of the server. */
     String address() {
         return origin.getAuthority();
@@ -81,7 +89,7 @@ final class HttpsEndpoint {
      */
     Response send(Request request, Duration readTimeout) throws IOException {
         HttpURLConnection connection =
-                (HttpURLConnection) new URL(origin, request.target()).openConnection(Proxy.NO_PROXY);
+                (HttpURLConnection) url(origin, request.target()).openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(sockets);
             if (isPinned) {

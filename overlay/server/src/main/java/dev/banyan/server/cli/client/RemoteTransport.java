@@ -68,7 +68,8 @@ final class RemoteTransport {
                 token.pin().clientContext(authorities(environment)).getSocketFactory();
         for (String address : token.addresses()) {
             try {
-                routes.add(new HttpsEndpoint(new URL("https://" + address), Optional.of(tls), environment, notes));
+                URL origin = HttpsEndpoint.url(null, "https://" + address);
+                routes.add(new HttpsEndpoint(origin, Optional.of(tls), environment, notes));
             } catch (MalformedURLException e) {
                 throw new CommandFailedException(
                         "the token has the invalid address '" + address + "'; create another token", e);

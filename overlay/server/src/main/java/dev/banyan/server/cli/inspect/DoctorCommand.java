@@ -127,7 +127,7 @@ public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
         findings.addAll(ReachabilityCheck.examine(
                 status.name(), isRelayed ? node.client().withRelays(members) : members, status.unreachablePeers()));
         findings.addAll(new MemberVersions(members).findings());
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Returns the client of the node's admin API; empty if there is none, as when the node has never written its admin address. */

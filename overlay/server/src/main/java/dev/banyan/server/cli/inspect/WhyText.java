@@ -32,7 +32,7 @@ final class WhyText {
             lines.addAll(candidateTable(change.to(), change, change.reason(), report.sites())
                     .lines(width));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static String siteSuffix(WhyReport report) {

@@ -44,7 +44,7 @@ public record Listing(boolean shorten) {
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.left(rows.getFirst().size()), shownRows(rows)));
         lines.addAll(moreLine(rows.size(), hint));
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Joins names with commas; see {@link Format#names}. */

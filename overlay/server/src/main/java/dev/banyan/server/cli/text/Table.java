@@ -68,7 +68,7 @@ public final class Table {
             if (leastImportant == null) {
                 break;
             }
-            shown.remove(leastImportant);
+            shown.remove(/* element */ leastImportant);
         }
         int nameWidth = Integer.MAX_VALUE;
         if (widthOf(shown, nameWidth) > width) {

@@ -38,7 +38,7 @@ final class MirrorCheck {
                     .findFirst()
                     .ifPresent(findings::add);
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Reports a port that is open but never responds. Runtimes hang on such a port, whereas a closed port makes them use the registry. */

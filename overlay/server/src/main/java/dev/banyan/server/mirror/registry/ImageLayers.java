@@ -161,7 +161,7 @@ final class ImageLayers {
                 }
             }
             image.requested.set(current, end);
-            return following;
+            return List.copyOf(following);
         }
         int next = image.requested.nextClearBit(current);
         int run = next - image.requested.previousClearBit(current) - 1;

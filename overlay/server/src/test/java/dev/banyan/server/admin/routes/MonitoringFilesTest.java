@@ -50,7 +50,7 @@ class MonitoringFilesTest {
     private record Known(boolean counts, Set<String> labels) {}
 
     /** An expression, and texts that name labels of its result. */
-    private record Use(String where, String expression, List<String> texts) {
+    record Use(String where, String expression, List<String> texts) {
         @Override
         public String toString() {
             return where;

@@ -10,6 +10,7 @@ import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,7 +40,7 @@ class ReadTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void readsAFileThatWindowsHasSaved(String charset) throws Exception {
+    void readsAFileThatWindowsHasSaved(Charset charset) throws Exception {
         Path file = Files.write(directory.resolve("scrape.token"), ("\uFEFF" + TOKEN + "\r\n").getBytes(charset));
 
         try (AdminNode node = new AdminNode(settings(file))) {

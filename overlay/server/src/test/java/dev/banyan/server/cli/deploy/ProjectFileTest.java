@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class ProjectFileTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8", "UTF-16LE"})
-    void aBareCarriageReturnEndsAComment(String charset) throws IOException {
+    void aBareCarriageReturnEndsAComment(Charset charset) throws IOException {
         Path file =
                 Files.write(root.resolve(ProjectFile.FILE_NAME), "name = shop\r# a\rpath = dist\r".getBytes(charset));
 
@@ -55,7 +56,8 @@ class ProjectFileTest {
     @Test
     void anEightBitEncodingIsRefused() throws IOException {
         Path file = Files.write(
-                root.resolve(ProjectFile.FILE_NAME), "name = shop\r\npath = Bäume\r\n".getBytes("windows-1252"));
+                root.resolve(ProjectFile.FILE_NAME),
+                "name = shop\r\npath = Bäume\r\n".getBytes(Charset.forName("windows-1252")));
 
         assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.FILE_NAME, "as UTF-8");
     }

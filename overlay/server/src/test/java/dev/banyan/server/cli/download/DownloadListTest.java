@@ -14,6 +14,7 @@ import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ class DownloadListTest {
     /** Users of aria2 report that a byte order mark becomes part of the first URL. */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void readsAListFromAnyEditor(String charset) throws IOException {
+    void readsAListFromAnyEditor(Charset charset) throws IOException {
         String list = "\uFEFF~a \r\n\r\n# comment\r\n~a\r~b\t" + DIGEST + " out=sub/my file # comment";
         assertThat(get(urls(list).getBytes(charset))).as(console.err()).isZero();
         assertThat(out("a")).hasBinaryContent(CONTENT);

@@ -267,7 +267,7 @@ final class CacheLookup {
                 report(key, lookup, results);
             }
         });
-        return results;
+        return List.copyOf(results);
     }
 
     private void end(String key, Lookup lookup, List<Result> results) {
@@ -323,6 +323,7 @@ final class CacheLookup {
     }
 
     private Stream<Holder> holdersOf(String key) {
-        return Stream.ofNullable(lookups.get(key)).flatMap(lookup -> lookup.holders.values().stream());
+        Lookup lookup = lookups.get(key);
+        return lookup == null ? Stream.empty() : lookup.holders.values().stream();
     }
 }

@@ -324,7 +324,7 @@ final class KnownTransfers {
             }
         }
         ids.forEach(withChangedResults::remove);
-        return ids;
+        return List.copyOf(ids);
     }
 
     /** When {@link #takeChangedResults} will return a transfer that it has held back, or {@link TreeProtocol#NEVER}. */

@@ -373,7 +373,7 @@ final class ResultReports {
             messages.add(results.takeUnsent(header.id(), settings.resultsPerMessage()));
         }
         skipsBatching = results.hasUnsent();
-        return messages;
+        return List.copyOf(messages);
     }
 
     private void reportOwn(long nowNanos) {

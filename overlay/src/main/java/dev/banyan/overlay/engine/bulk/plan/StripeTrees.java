@@ -53,7 +53,8 @@ final class StripeTrees<T> {
         /** Null for an export. */
         final @Nullable T key;
 
-        final List<@Nullable Vertex> parents = new ArrayList<>(Collections.nCopies(stripes, null));
+        final List<@Nullable Vertex> parents =
+                new ArrayList<@Nullable Vertex>(Collections.<@Nullable Vertex>nCopies(stripes, null));
         Role role = Role.LEAF;
         boolean present;
         boolean relays;
@@ -86,7 +87,7 @@ final class StripeTrees<T> {
     StripeTrees(int stripes) {
         this.stripes = stripes;
         this.childrenMax = Math.max(CHILD_LIMIT_MIN, stripes);
-        this.entries = new ArrayList<>(Collections.nCopies(stripes, null));
+        this.entries = new ArrayList<@Nullable Vertex>(Collections.<@Nullable Vertex>nCopies(stripes, null));
     }
 
     /**

@@ -200,7 +200,7 @@ final class Puller {
             chosen.add((int) keys[i]);
         }
         Collections.sort(chosen);
-        return chosen;
+        return Collections.unmodifiableList(chosen);
     }
 
     /**

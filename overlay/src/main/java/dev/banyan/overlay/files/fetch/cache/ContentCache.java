@@ -481,7 +481,7 @@ public final class ContentCache {
         } catch (IOException | DirectoryIteratorException e) {
             LOG.warn("cannot list {}: {}", directory, e.toString());
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** The files of all entries, least recently used first. */

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.apache.hc.client5.http.RequestRetryStrategy;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.apache.hc.client5.http.auth.AuthScope;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
@@ -34,7 +35,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.config.TlsConfig;
-import org.apache.hc.client5.http.impl.DefaultHttpRequestRetryStrategy;
+import org.apache.hc.client5.http.impl.IdleConnectionEvictor;
 import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
 import org.apache.hc.client5.http.impl.auth.BasicScheme;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -113,23 +114,27 @@ final class ApacheTransport implements HttpTransport {
     private static final ThreadLocal<Exchange> CURRENT_EXCHANGE = new ThreadLocal<>();
 
     private final CloseableHttpClient client;
+    private final IdleConnectionEvictor evictor;
 
     ApacheTransport(HttpSettings settings, TlsFiles.Source tlsFiles) {
         this(settings, tlsFiles, () -> new Socket(Proxy.NO_PROXY));
     }
 
     ApacheTransport(HttpSettings settings, TlsFiles.Source tlsFiles, Supplier<Socket> sockets) {
+        PoolingHttpClientConnectionManager pool = connectionPool(new OriginTrust(settings, tlsFiles), sockets);
         this.client = HttpClients.custom()
-                .setConnectionManager(connectionPool(new OriginTrust(settings, tlsFiles), sockets))
+                .setConnectionManager(pool)
                 .setRoutePlanner(new ProxyPlanner())
                 .setRequestExecutor(new ConnectionRecordingExecutor())
-                .setRetryStrategy(new StaleConnectionRetry())
-                .evictIdleConnections(IDLE_MAX)
+                .setRequestRetryStrategy(new StaleConnectionRetry())
                 .disableRedirectHandling()
                 .disableContentCompression()
                 .disableCookieManagement()
                 .disableAuthCaching()
                 .build();
+        // The client's own evictor runs only once a minute, and keeps a connection for as long as the server offers.
+        this.evictor = new IdleConnectionEvictor(pool, IDLE_MAX);
+        evictor.start();
     }
 
     private static PoolingHttpClientConnectionManager connectionPool(OriginTrust trust, Supplier<Socket> sockets) {
@@ -307,6 +312,7 @@ final class ApacheTransport implements HttpTransport {
 
     @Override
     public void close() {
+        evictor.shutdown();
         client.close(CloseMode.IMMEDIATE);
     }
 
@@ -349,20 +355,20 @@ final class ApacheTransport implements HttpTransport {
     }
 
     /** Repeats a request once if the server had closed the pooled connection. */
-    private static final class StaleConnectionRetry extends DefaultHttpRequestRetryStrategy {
-        StaleConnectionRetry() {
-            super(1, TimeValue.ofMilliseconds(1));
-        }
-
+    private static final class StaleConnectionRetry implements RequestRetryStrategy {
         @Override
-        public boolean retryRequest(HttpRequest request, IOException failure, int attempt, HttpContext context) {
+        public Optional<TimeValue> retryRequest(
+                HttpRequest request, IOException failure, int attempt, HttpContext context) {
             boolean wasClosed = failure instanceof NoHttpResponseException || failure instanceof SocketException;
-            return attempt == 1 && wasClosed && CURRENT_EXCHANGE.get().connection != null;
+            return attempt == 1 && wasClosed && CURRENT_EXCHANGE.get().connection != null
+                    ? Optional.of(TimeValue.ZERO_MILLISECONDS)
+                    : Optional.empty();
         }
 
         @Override
-        public boolean retryRequest(HttpResponse response, int attempt, HttpContext context) {
-            return false;
+        public Optional<TimeValue> retryRequest(
+                HttpRequest request, HttpResponse response, int attempt, HttpContext context) {
+            return Optional.empty();
         }
     }
 }

@@ -5,6 +5,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -47,7 +48,7 @@ final class GitIndex {
                 paths.add(path.toString());
                 in.position(in.position() + Math.floorMod(start - in.position(), ALIGNMENT));
             }
-            return paths;
+            return Collections.unmodifiableSet(paths);
         } catch (BufferUnderflowException | IllegalArgumentException truncated) {
             return Set.of();
         }

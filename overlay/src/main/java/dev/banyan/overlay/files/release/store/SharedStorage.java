@@ -241,7 +241,7 @@ public final class SharedStorage {
                 return true;
             })));
         }
-        return items;
+        return List.copyOf(items);
     }
 
     private boolean mayBeReceivedDirectory() {

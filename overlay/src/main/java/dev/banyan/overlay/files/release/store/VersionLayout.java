@@ -193,7 +193,7 @@ public final class VersionLayout {
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /**

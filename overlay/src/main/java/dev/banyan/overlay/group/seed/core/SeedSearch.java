@@ -189,7 +189,7 @@ final class SeedSearch {
         for (int i = 0; i < Math.min(fromOthers, others.size()); i++) {
             due.add(others.get(Math.floorMod(nextOtherIndex++, others.size())));
         }
-        return due;
+        return List.copyOf(due);
     }
 
     void asked(long sequence, String address) {

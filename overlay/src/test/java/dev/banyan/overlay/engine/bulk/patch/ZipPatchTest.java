@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ class ZipPatchTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
             for (byte[] content : List.of(new byte[1000], large, new byte[2000])) {
-                ZipEntry entry = new ZipEntry(content == large ? "large" : "small-" + content.length);
+                ZipEntry entry = new ZipEntry(Arrays.equals(content, large) ? "large" : "small-" + content.length);
                 entry.setTime(millis);
                 if (statesSize) {
                     CRC32 crc = new CRC32();

@@ -37,7 +37,7 @@ class EvenStripesTest {
     /** All that the first link was handed leaves, until it is handed no more. */
     private void firstSendsAllItMay() {
         while (!sentToFirst.isEmpty()) {
-            source.sendDone(FIRST, sentToFirst.remove(0));
+            source.sendDone(FIRST, sentToFirst.removeFirst());
             sentToFirst.addAll(source.sentChunks(FIRST));
         }
     }

@@ -34,7 +34,7 @@ final class SocksProxy implements AutoCloseable {
 
     private long serve() throws IOException {
         try (Socket client = listener.accept()) {
-            var unused = threads.submit(this::serve);
+            var _ = threads.submit(this::serve);
             DataInputStream in = new DataInputStream(client.getInputStream());
             OutputStream out = client.getOutputStream();
             in.skipNBytes(1);
@@ -51,7 +51,7 @@ final class SocksProxy implements AutoCloseable {
                             : InetAddress.getByAddress(in.readNBytes(4)).getHostAddress());
             out.write(new byte[] {5, (byte) (in.readUnsignedShort() == port ? 0 : 2), 0, 1, 0, 0, 0, 0, 0, 0});
             try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                unused = threads.submit(() -> server.getInputStream().transferTo(out));
+                var _ = threads.submit(() -> server.getInputStream().transferTo(out));
                 return in.transferTo(server.getOutputStream());
             }
         }

@@ -11,6 +11,7 @@ import dev.banyan.tree.Cases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,7 +118,7 @@ class IgnoreRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void anIgnoreFileCountsInEveryEncodingAndWithEveryLineEnding(String charset) throws IOException {
+    void anIgnoreFileCountsInEveryEncodingAndWithEveryLineEnding(Charset charset) throws IOException {
         Path root = withSecret();
         for (String mark : List.of("", "\uFEFF")) {
             for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
@@ -139,7 +140,7 @@ class IgnoreRulesTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8, UTF-16LE, .env", "UTF-16LE, UTF-8, .env", "UTF-16LE, UTF-8, /.env", "UTF-16BE, UTF-8, /.env"})
-    void anIgnoreFileWithALineAppendedInAnotherEncodingIsRefused(String first, String second, String line)
+    void anIgnoreFileWithALineAppendedInAnotherEncodingIsRefused(Charset first, Charset second, String line)
             throws IOException {
         Path root = withSecret();
         Path file = Files.write(root.resolve(".banyanignore"), "\uFEFF*.log\r\n".getBytes(first));
