@@ -308,13 +308,59 @@ public final class SimLive {
         }
 
         @Override
-        public void sendFrame(LiveEffect.SendFrame effect) {
-            SimWire.Live message = new SimWire.Live(effect.frame());
-            send(effect.link(), message, message.bytes());
+        public void execute(LiveEffect effect) {
+            switch (effect) {
+                case LiveEffect.SendData send -> sendData(send);
+                case LiveEffect.Deliver deliver -> deliver(deliver);
+                case LiveEffect.Append append -> append(append);
+                case LiveEffect.SendFrame send -> {
+                    SimWire.Live message = new SimWire.Live(send.frame());
+                    send(send.link(), message, message.bytes());
+                }
+                case LiveEffect.Release release -> logs.release(release.stream(), release.below());
+                case LiveEffect.RaisePublishLimit limit -> raisePublishLimit(limit);
+                case LiveEffect.ReceiptReady receipt -> {
+                    publisher(receipt.stream()).ifPresent(publisher -> publisher.receiptArrived(receipt));
+                    receipts.received(receipt);
+                }
+                case LiveEffect.Drop drop -> dataByHandle.remove(drop.handle());
+                case LiveEffect.RestartLog restart ->
+                    logs.begin(restart.stream(), restart.at().offset());
+                case LiveEffect.DiscardLog discard -> logs.discard(discard.stream());
+                case LiveEffect.PublisherFailed failed ->
+                    publisher(failed.stream()).ifPresent(publisher -> publisher.failed(failed.reason()));
+                case LiveEffect.SubscriberCountChanged count ->
+                    publisher(count.stream()).ifPresent(publisher -> publisher.subscriberCount(count.members()));
+                case LiveEffect.SubscriptionReady ready ->
+                    subscriber(ready.subscription()).ifPresent(subscriber -> subscriber.ready(shell.now()));
+                case LiveEffect.SubscriptionInterrupted interrupted ->
+                    subscriber(interrupted.subscription()).ifPresent(subscriber -> subscriber.interrupted(shell.now()));
+                case LiveEffect.SubscriptionFailed failed -> {
+                    subscriber(failed.subscription()).ifPresent(SimSubscriber::terminated);
+                    events.add(failed);
+                }
+                case LiveEffect.StreamStarted started ->
+                    subscriber(started.subscription()).ifPresent(subscriber -> subscriber.started(started));
+                case LiveEffect.GapFound gap ->
+                    subscriber(gap.subscription()).ifPresent(subscriber -> subscriber.gapFound(gap));
+                case LiveEffect.StreamEnded ended ->
+                    subscriber(ended.subscription()).ifPresent(subscriber -> subscriber.ended(ended.stream()));
+                case LiveEffect.DisconnectSubscription disconnect -> disconnectSubscription(disconnect);
+                case LiveEffect.SubscriberDemoted demoted -> {
+                    events.add(demoted);
+                    subscriber(demoted.subscription()).ifPresent(SimSubscriber::demoted);
+                }
+                case LiveEffect.RetireLog _, LiveEffect.StreamResumed _ -> {}
+                case LiveEffect.NeighbourDemoted _,
+                        LiveEffect.BlockedByReceiver _,
+                        LiveEffect.DemotedByNeighbour _,
+                        LiveEffect.LimitReached _ -> events.add(effect);
+                case LiveEffect.FailLink fail ->
+                    throw new IllegalStateException("protocol violation reported: " + fail.detail());
+            }
         }
 
-        @Override
-        public void sendData(LiveEffect.SendData effect) {
+        private void sendData(LiveEffect.SendData effect) {
             logs.checkRead(effect.stream(), effect.from(), effect.bytes());
             SimWire.LiveData data = new SimWire.LiveData(effect.alias(), effect.from(), effect.bytes());
             send(effect.link(), data, data.wireBytes());
@@ -327,8 +373,7 @@ public final class SimLive {
             }
         }
 
-        @Override
-        public void append(LiveEffect.Append effect) {
+        private void append(LiveEffect.Append effect) {
             SimWire.LiveData data = dataByHandle.remove(effect.handle());
             if (data == null || data.bytes() != effect.skip() + effect.bytes()) {
                 throw new IllegalStateException("appends data that was not received: " + effect);
@@ -340,28 +385,7 @@ public final class SimLive {
             liveFeed().addAppendInput((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
         }
 
-        @Override
-        public void drop(LiveEffect.Drop effect) {
-            dataByHandle.remove(effect.handle());
-        }
-
-        @Override
-        public void restartLog(LiveEffect.RestartLog effect) {
-            logs.begin(effect.stream(), effect.at().offset());
-        }
-
-        @Override
-        public void release(LiveEffect.Release effect) {
-            logs.release(effect.stream(), effect.below());
-        }
-
-        @Override
-        public void discardLog(LiveEffect.DiscardLog effect) {
-            logs.discard(effect.stream());
-        }
-
-        @Override
-        public void raisePublishLimit(LiveEffect.RaisePublishLimit effect) {
+        private void raisePublishLimit(LiveEffect.RaisePublishLimit effect) {
             SimPublisher publisher = publishers.get(effect.stream());
             if (publisher != null) {
                 publisher.creditEndOffset = effect.until();
@@ -369,40 +393,7 @@ public final class SimLive {
             }
         }
 
-        @Override
-        public void publisherFailed(LiveEffect.PublisherFailed effect) {
-            publisher(effect.stream()).ifPresent(publisher -> publisher.failed(effect.reason()));
-        }
-
-        @Override
-        public void receiptReady(LiveEffect.ReceiptReady effect) {
-            publisher(effect.stream()).ifPresent(publisher -> publisher.receiptArrived(effect));
-            receipts.received(effect);
-        }
-
-        @Override
-        public void subscriberCountChanged(LiveEffect.SubscriberCountChanged effect) {
-            publisher(effect.stream()).ifPresent(publisher -> publisher.subscriberCount(effect.members()));
-        }
-
-        @Override
-        public void subscriptionFailed(LiveEffect.SubscriptionFailed effect) {
-            subscriber(effect.subscription()).ifPresent(SimSubscriber::terminated);
-            events.add(effect);
-        }
-
-        @Override
-        public void subscriptionReady(LiveEffect.SubscriptionReady effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.ready(shell.now()));
-        }
-
-        @Override
-        public void streamStarted(LiveEffect.StreamStarted effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.started(effect));
-        }
-
-        @Override
-        public void deliver(LiveEffect.Deliver effect) {
+        private void deliver(LiveEffect.Deliver effect) {
             logs.checkRead(effect.stream(), effect.from(), effect.bytes());
             SubscribingApp app = apps.get(effect.subscription());
             if (app != null) {
@@ -412,63 +403,10 @@ public final class SimLive {
             }
         }
 
-        @Override
-        public void gapFound(LiveEffect.GapFound effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.gapFound(effect));
-        }
-
-        @Override
-        public void streamEnded(LiveEffect.StreamEnded effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.ended(effect.stream()));
-        }
-
-        @Override
-        public void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
+        private void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
             events.add(effect);
             subscriber(effect.subscription()).ifPresent(SimSubscriber::terminated);
             shell.after(0, () -> tell((core, now) -> core.unsubscribed(now, effect.subscription())));
-        }
-
-        @Override
-        public void neighbourDemoted(LiveEffect.NeighbourDemoted effect) {
-            events.add(effect);
-        }
-
-        @Override
-        public void streamResumed(LiveEffect.StreamResumed effect) {}
-
-        @Override
-        public void subscriberDemoted(LiveEffect.SubscriberDemoted effect) {
-            events.add(effect);
-            subscriber(effect.subscription()).ifPresent(SimSubscriber::demoted);
-        }
-
-        @Override
-        public void blockedByReceiver(LiveEffect.BlockedByReceiver effect) {
-            events.add(effect);
-        }
-
-        @Override
-        public void demotedByNeighbour(LiveEffect.DemotedByNeighbour effect) {
-            events.add(effect);
-        }
-
-        @Override
-        public void subscriptionInterrupted(LiveEffect.SubscriptionInterrupted effect) {
-            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.interrupted(shell.now()));
-        }
-
-        @Override
-        public void retireLog(LiveEffect.RetireLog effect) {}
-
-        @Override
-        public void limitReached(LiveEffect.LimitReached effect) {
-            events.add(effect);
-        }
-
-        @Override
-        public void failLink(LiveEffect.FailLink effect) {
-            throw new IllegalStateException("protocol violation reported: " + effect.detail());
         }
     }
 }

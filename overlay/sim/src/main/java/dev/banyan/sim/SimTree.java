@@ -407,12 +407,31 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     // ---- transfers and streams
 
     @Override
-    public void start(CoordinatorEffect.Start effect) {
-        node.transfers().start(effect);
+    public void execute(CoordinatorEffect.HostEffect effect) {
+        switch (effect) {
+            case CoordinatorEffect.ResultsChanged _ -> {
+                // Ignored; tests poll the outcome.
+            }
+            case CoordinatorEffect.Start start -> node.transfers().start(start);
+            case CoordinatorEffect.Refused refused -> refused(refused);
+            case CoordinatorEffect.End end -> node.transfers().end(end);
+            case CoordinatorEffect.CloseBulkLinks close -> node.transfers().closeBulkLinks(close);
+            case CoordinatorEffect.MakePlan plan -> node.transfers().makePlan(plan);
+            case CoordinatorEffect.SetPlannedParents planned -> node.transfers().planned(planned);
+            case CoordinatorEffect.SetSendLimit _ -> {
+                // Ignored, because simulated links do not enforce the rate limit of a transfer.
+            }
+            case CoordinatorEffect.SetCrossSiteLimit limit -> node.transfers().crossSiteLimited(limit);
+            case CoordinatorEffect.SlotGranted granted -> node.transfers().slotGranted(granted);
+            case CoordinatorEffect.VerifySignature _ -> {}
+            case CoordinatorEffect.FetchOrigin fetch ->
+                node.transfers().fetches().fetch(fetch);
+            case CoordinatorEffect.SearchCache search ->
+                node.transfers().fetches().lookUp(search.key());
+        }
     }
 
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
+    private void refused(CoordinatorEffect.Refused effect) {
         node.transfers().fetches().refused(effect.id(), effect.reason());
         // Only downloads need to handle a refusal. A test that starts a transfer inspects its outcome.
     }
@@ -420,58 +439,6 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
         node.transfers().openBulkLink(id, peer);
-    }
-
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        node.transfers().closeBulkLinks(effect);
-    }
-
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
-        node.transfers().makePlan(effect);
-    }
-
-    @Override
-    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
-        node.transfers().planned(effect);
-    }
-
-    /** Ignored, because simulated links do not enforce the rate limit of a transfer. */
-    @Override
-    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {}
-
-    @Override
-    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
-        node.transfers().crossSiteLimited(effect);
-    }
-
-    @Override
-    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        node.transfers().slotGranted(effect);
-    }
-
-    @Override
-    public void verifySignature(CoordinatorEffect.VerifySignature effect) {}
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {
-        node.transfers().end(effect);
-    }
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        // Ignored; tests poll the outcome.
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        node.transfers().fetches().fetch(effect);
-    }
-
-    @Override
-    public void searchCache(CoordinatorEffect.SearchCache effect) {
-        node.transfers().fetches().lookUp(effect.key());
     }
 
     @Override

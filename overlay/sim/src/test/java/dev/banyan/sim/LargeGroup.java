@@ -323,53 +323,32 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     @Override
-    public void start(CoordinatorEffect.Start effect) {}
-
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
-        throw new AssertionError("the file is refused: " + effect.reason());
+    public void execute(CoordinatorEffect.HostEffect effect) {
+        switch (effect) {
+            case CoordinatorEffect.ResultsChanged changed -> core.outcome(changed.id());
+            case CoordinatorEffect.Refused refused ->
+                throw new AssertionError("the file is refused: " + refused.reason());
+            case CoordinatorEffect.MakePlan plan -> makePlan(plan);
+            case CoordinatorEffect.Start _,
+                    CoordinatorEffect.End _,
+                    CoordinatorEffect.CloseBulkLinks _,
+                    CoordinatorEffect.SetPlannedParents _,
+                    CoordinatorEffect.SetSendLimit _,
+                    CoordinatorEffect.SetCrossSiteLimit _,
+                    CoordinatorEffect.SlotGranted _,
+                    CoordinatorEffect.VerifySignature _,
+                    CoordinatorEffect.FetchOrigin _,
+                    CoordinatorEffect.SearchCache _ -> {}
+        }
     }
 
     @Override
     public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {}
 
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {}
-
     /** The plan comes when the turn is over; its maker has another thread. */
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
+    private void makePlan(CoordinatorEffect.MakePlan effect) {
         made.add(effect);
     }
-
-    @Override
-    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {}
-
-    @Override
-    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {}
-
-    @Override
-    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {}
-
-    @Override
-    public void slotGranted(CoordinatorEffect.SlotGranted effect) {}
-
-    @Override
-    public void verifySignature(CoordinatorEffect.VerifySignature effect) {}
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {}
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        core.outcome(effect.id());
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {}
-
-    @Override
-    public void searchCache(CoordinatorEffect.SearchCache effect) {}
 
     @Override
     public void nameTaken(String reason) {

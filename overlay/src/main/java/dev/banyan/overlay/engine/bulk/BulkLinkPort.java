@@ -139,57 +139,45 @@ final class BulkLinkPort implements LinkListener {
             from.countIgnoredMessage();
             return;
         }
-        DecodedFrame incoming = ports.codec().decode(frame);
         ByteBuf payload = frame.payload();
-        incoming.accept(new DecodedFrame.Visitor() {
-            @Override
-            public void control(DecodedFrame.Control control) {
-                payload.release();
-                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> {
-                    compression.recordPeerSupport(control.compression());
-                    acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
-                    ports.receivedControl(BulkLinkPort.this, control.frame());
-                });
-            }
-
-            @Override
-            public void page(DecodedFrame.Page page) {
-                postToTransferLoop(
-                        from, page.bytes(), payload, () -> ports.receivedPage(BulkLinkPort.this, page, payload));
-            }
-
-            @Override
-            public void compressionQuery() {
-                payload.release();
-                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> compression.answerQueryOnce(from));
-            }
-
-            @Override
-            public void compressionReply(DecodedFrame.CompressionReply reply) {
-                payload.release();
-                postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, () -> {
-                    compression.recordPeerSupport(reply.support());
-                    ports.drained(BulkLinkPort.this);
-                });
-            }
-
-            @Override
-            public void chunk(DecodedFrame.Chunk chunk) {
-                if (chunk.compressed() && compression.localSupport() != CompressionSupport.YES) {
-                    malformed(
-                            new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
-                    return;
-                }
-                postToTransferLoop(
-                        from, chunk.bytes(), payload, () -> ports.receivedChunk(BulkLinkPort.this, chunk, payload));
-            }
-
-            @Override
-            public void malformed(DecodedFrame.Malformed malformed) {
+        switch (ports.codec().decode(frame)) {
+            case DecodedFrame.Chunk chunk -> onChunk(from, chunk, payload);
+            case DecodedFrame.Control control -> postControl(from, payload, () -> onControl(control));
+            case DecodedFrame.Page page ->
+                postToTransferLoop(from, page.bytes(), payload, () -> ports.receivedPage(this, page, payload));
+            case DecodedFrame.CompressionQuery _ -> postControl(from, payload, () -> compression.answerQueryOnce(from));
+            case DecodedFrame.CompressionReply reply -> postControl(from, payload, () -> onCompressionReply(reply));
+            case DecodedFrame.Malformed malformed -> {
                 payload.release();
                 failAsMalformed(from, malformed.reason());
             }
-        });
+        }
+    }
+
+    private void onChunk(Link from, DecodedFrame.Chunk chunk, ByteBuf payload) {
+        if (chunk.compressed() && compression.localSupport() != CompressionSupport.YES) {
+            payload.release();
+            failAsMalformed(from, "chunk " + chunk.index() + " is compressed without agreement");
+        } else {
+            postToTransferLoop(from, chunk.bytes(), payload, () -> ports.receivedChunk(this, chunk, payload));
+        }
+    }
+
+    private void onControl(DecodedFrame.Control control) {
+        compression.recordPeerSupport(control.compression());
+        acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
+        ports.receivedControl(this, control.frame());
+    }
+
+    private void onCompressionReply(DecodedFrame.CompressionReply reply) {
+        compression.recordPeerSupport(reply.support());
+        ports.drained(this);
+    }
+
+    /** Releases the payload of a decoded control frame, and handles the frame on the transfer's loop. */
+    private void postControl(Link from, ByteBuf payload, Runnable task) {
+        payload.release();
+        postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, task);
     }
 
     private void postToTransferLoop(Link from, int costBytes, ByteBuf payload, Runnable task) {

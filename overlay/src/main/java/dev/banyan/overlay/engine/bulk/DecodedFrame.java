@@ -4,8 +4,6 @@ import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
 
 /** The result of decoding, with {@link BulkCodec}, a frame that a peer has sent during a file transfer. */
 sealed interface DecodedFrame {
-    void accept(Visitor visitor);
-
     /**
      * A control frame. The record holds no reference to the buffer from which it was decoded.
      *
@@ -16,67 +14,23 @@ sealed interface DecodedFrame {
         Control(BulkFrame frame) {
             this(frame, CompressionSupport.UNKNOWN);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.control(this);
-        }
     }
 
     /** A digest page with a valid length, which starts at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
-    record Page(int page, int bytes) implements DecodedFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.page(this);
-        }
-    }
+    record Page(int page, int bytes) implements DecodedFrame {}
 
     /**
      * A chunk with a valid length. Its data starts at offset {@link BulkCodec#INDEX_BYTES} of the payload, and {@code
      * bytes} is its uncompressed length.
      */
-    record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.chunk(this);
-        }
-    }
+    record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {}
 
     /** The peer asks whether this node accepts compressed chunks. */
-    record CompressionQuery() implements DecodedFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.compressionQuery();
-        }
-    }
+    record CompressionQuery() implements DecodedFrame {}
 
     /** The response to a {@link CompressionQuery}. */
-    record CompressionReply(CompressionSupport support) implements DecodedFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.compressionReply(this);
-        }
-    }
+    record CompressionReply(CompressionSupport support) implements DecodedFrame {}
 
     /** An invalid frame; {@code reason} names the frame type and the offending value. */
-    record Malformed(String reason) implements DecodedFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.malformed(this);
-        }
-    }
-
-    interface Visitor {
-        void control(Control incoming);
-
-        void page(Page incoming);
-
-        void chunk(Chunk incoming);
-
-        void compressionQuery();
-
-        void compressionReply(CompressionReply incoming);
-
-        void malformed(Malformed incoming);
-    }
+    record Malformed(String reason) implements DecodedFrame {}
 }

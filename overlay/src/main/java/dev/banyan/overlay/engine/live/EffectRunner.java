@@ -31,52 +31,70 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
-    public void sendFrame(LiveEffect.SendFrame effect) {
-        ports.send(effect.link(), effect.frame());
+    public void execute(LiveEffect effect) {
+        // Cases are tested in order, so the most frequent come first.
+        switch (effect) {
+            case LiveEffect.SendData send -> sendData(send);
+            case LiveEffect.Deliver deliver -> deliver(deliver);
+            case LiveEffect.Append append -> {
+                logs.appendReceived(append.stream(), append.handle(), append.skip());
+                shell.receivedBytesAppended(append.stream());
+            }
+            case LiveEffect.SendFrame send -> ports.send(send.link(), send.frame());
+            case LiveEffect.Release release -> logs.release(release.stream(), release.below());
+            case LiveEffect.RaisePublishLimit limit ->
+                endpoints.withPublisher(limit.stream(), publisher -> publisher.allowUntil(limit.until()));
+            case LiveEffect.ReceiptReady receipt ->
+                endpoints.withPublisher(
+                        receipt.stream(), publisher -> publisher.listener().receipt(receipt));
+            case LiveEffect.Drop drop -> logs.dropReceived(drop.handle());
+            case LiveEffect.RestartLog restart -> logs.begin(restart.stream(), restart.at());
+            case LiveEffect.RetireLog retire -> {
+                logs.retire(retire.stream());
+                endpoints.removePublisher(retire.stream());
+            }
+            case LiveEffect.DiscardLog discard -> {
+                logs.discard(discard.stream());
+                endpoints.removePublisher(discard.stream());
+            }
+            case LiveEffect.PublisherFailed failed -> publisherFailed(failed);
+            case LiveEffect.SubscriberCountChanged count ->
+                endpoints.withPublisher(
+                        count.stream(), publisher -> publisher.listener().subscriberCountChanged(count.members()));
+            case LiveEffect.SubscriptionReady ready ->
+                endpoints.withSubscriberListener(ready.subscription(), subscriber -> subscriber.ready());
+            case LiveEffect.SubscriptionInterrupted interrupted ->
+                endpoints.withSubscriberListener(interrupted.subscription(), SubscriberListener::interrupted);
+            case LiveEffect.SubscriptionFailed failed -> shell.failSubscription(failed.subscription(), failed.reason());
+            case LiveEffect.StreamStarted started -> streamStarted(started);
+            case LiveEffect.GapFound gap ->
+                endpoints.withSubscriberListener(
+                        gap.subscription(), subscriber -> subscriber.gap(gap.stream(), gap.resume(), gap.reason()));
+            case LiveEffect.StreamEnded ended ->
+                endpoints.withSubscriberListener(
+                        ended.subscription(), subscriber -> subscriber.ended(ended.stream(), ended.cause()));
+            case LiveEffect.DisconnectSubscription disconnect -> disconnectSubscription(disconnect);
+            case LiveEffect.SubscriberDemoted demoted -> subscriberDemoted(demoted);
+            case LiveEffect.StreamResumed _,
+                    LiveEffect.NeighbourDemoted _,
+                    LiveEffect.BlockedByReceiver _,
+                    LiveEffect.DemotedByNeighbour _ -> events.accept(effect);
+            case LiveEffect.LimitReached limit -> {
+                shell.logRefusal(limit);
+                events.accept(limit);
+            }
+            case LiveEffect.FailLink fail -> failLink(fail);
+        }
     }
 
-    @Override
-    public void sendData(LiveEffect.SendData effect) {
+    private void sendData(LiveEffect.SendData effect) {
         List<ByteBuf> bytes = logs.slices(effect.stream(), effect.from(), effect.bytes());
         if (ports.sendData(effect.link(), effect.alias(), effect.from(), effect.bytes(), bytes)) {
             shell.linkFilled();
         }
     }
 
-    @Override
-    public void append(LiveEffect.Append effect) {
-        logs.appendReceived(effect.stream(), effect.handle(), effect.skip());
-        shell.receivedBytesAppended(effect.stream());
-    }
-
-    @Override
-    public void drop(LiveEffect.Drop effect) {
-        logs.dropReceived(effect.handle());
-    }
-
-    @Override
-    public void restartLog(LiveEffect.RestartLog effect) {
-        logs.begin(effect.stream(), effect.at());
-    }
-
-    @Override
-    public void release(LiveEffect.Release effect) {
-        logs.release(effect.stream(), effect.below());
-    }
-
-    @Override
-    public void discardLog(LiveEffect.DiscardLog effect) {
-        logs.discard(effect.stream());
-        endpoints.removePublisher(effect.stream());
-    }
-
-    @Override
-    public void raisePublishLimit(LiveEffect.RaisePublishLimit effect) {
-        endpoints.withPublisher(effect.stream(), publisher -> publisher.allowUntil(effect.until()));
-    }
-
-    @Override
-    public void publisherFailed(LiveEffect.PublisherFailed effect) {
+    private void publisherFailed(LiveEffect.PublisherFailed effect) {
         LocalPublisher publisher = endpoints.removePublisher(effect.stream());
         if (publisher != null) {
             if (!publisher.wasAdmitted()) {
@@ -86,37 +104,13 @@ final class EffectRunner implements StreamHost {
         }
     }
 
-    @Override
-    public void receiptReady(LiveEffect.ReceiptReady effect) {
-        endpoints.withPublisher(
-                effect.stream(), publisher -> publisher.listener().receipt(effect));
-    }
-
-    @Override
-    public void subscriberCountChanged(LiveEffect.SubscriberCountChanged effect) {
-        endpoints.withPublisher(
-                effect.stream(), publisher -> publisher.listener().subscriberCountChanged(effect.members()));
-    }
-
-    @Override
-    public void subscriptionFailed(LiveEffect.SubscriptionFailed effect) {
-        shell.failSubscription(effect.subscription(), effect.reason());
-    }
-
-    @Override
-    public void subscriptionReady(LiveEffect.SubscriptionReady effect) {
-        endpoints.withSubscriberListener(effect.subscription(), subscriber -> subscriber.ready());
-    }
-
-    @Override
-    public void streamStarted(LiveEffect.StreamStarted effect) {
+    private void streamStarted(LiveEffect.StreamStarted effect) {
         endpoints.withSubscriberListener(
                 effect.subscription(),
                 subscriber -> subscriber.started(effect.stream(), effect.at(), effect.fromNumber()));
     }
 
-    @Override
-    public void deliver(LiveEffect.Deliver effect) {
+    private void deliver(LiveEffect.Deliver effect) {
         // Flush the outgoing data first. The subscriber's listener may run on this thread, and must not delay
         // forwarding to other members.
         ports.flushData();
@@ -126,20 +120,7 @@ final class EffectRunner implements StreamHost {
                         effect.stream(), logs.copy(effect.stream(), effect.from(), effect.bytes())));
     }
 
-    @Override
-    public void gapFound(LiveEffect.GapFound effect) {
-        endpoints.withSubscriberListener(
-                effect.subscription(), subscriber -> subscriber.gap(effect.stream(), effect.resume(), effect.reason()));
-    }
-
-    @Override
-    public void streamEnded(LiveEffect.StreamEnded effect) {
-        endpoints.withSubscriberListener(
-                effect.subscription(), subscriber -> subscriber.ended(effect.stream(), effect.cause()));
-    }
-
-    @Override
-    public void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
+    private void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
         events.accept(effect);
         shell.failSubscription(
                 effect.subscription(),
@@ -147,18 +128,7 @@ final class EffectRunner implements StreamHost {
                         + ", and its policy for slow subscribers is to disconnect");
     }
 
-    @Override
-    public void neighbourDemoted(LiveEffect.NeighbourDemoted effect) {
-        events.accept(effect);
-    }
-
-    @Override
-    public void streamResumed(LiveEffect.StreamResumed effect) {
-        events.accept(effect);
-    }
-
-    @Override
-    public void subscriberDemoted(LiveEffect.SubscriberDemoted effect) {
+    private void subscriberDemoted(LiveEffect.SubscriberDemoted effect) {
         events.accept(effect);
         endpoints.withSubscriberListener(
                 effect.subscription(),
@@ -166,39 +136,11 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
-    public void blockedByReceiver(LiveEffect.BlockedByReceiver effect) {
-        events.accept(effect);
-    }
-
-    @Override
-    public void demotedByNeighbour(LiveEffect.DemotedByNeighbour effect) {
-        events.accept(effect);
-    }
-
-    @Override
-    public void subscriptionInterrupted(LiveEffect.SubscriptionInterrupted effect) {
-        endpoints.withSubscriberListener(effect.subscription(), SubscriberListener::interrupted);
-    }
-
-    @Override
     public long pausedNanos(long nowNanos) {
         return System.nanoTime() - nowNanos;
     }
 
-    @Override
-    public void retireLog(LiveEffect.RetireLog effect) {
-        logs.retire(effect.stream());
-        endpoints.removePublisher(effect.stream());
-    }
-
-    @Override
-    public void limitReached(LiveEffect.LimitReached effect) {
-        shell.logRefusal(effect);
-        events.accept(effect);
-    }
-
-    @Override
-    public void failLink(LiveEffect.FailLink effect) {
+    private void failLink(LiveEffect.FailLink effect) {
         LinkPorts.Port port = ports.of(effect.link());
         if (port != null) {
             ports.close(port.number);

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  *
  * @param more whether the frame is a part of a split {@link LiveFrame.Report}, and further parts follow
  */
-record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, RecoveryMessage.Visitor {
+record FrameWriter(FrameOut out, boolean more) {
     private void flag(boolean on) {
         out.u8(on ? 1 : 0);
     }
@@ -115,8 +115,61 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(term.number());
     }
 
-    @Override
-    public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
+    void write(LiveFrame frame) {
+        // Cases are tested in order, so the most frequent come first.
+        switch (frame) {
+            case LiveFrame.Grant grant -> writeGrant(FrameKinds.GRANT, grant.alias(), grant.from(), grant.until());
+            case LiveFrame.Report report -> writeReport(report);
+            case LiveFrame.Floors floors -> writeFloors(floors);
+            case LiveFrame.Positions positions -> {
+                out.u8(FrameKinds.POSITIONS);
+                list(positions.held(), this::heldRange);
+            }
+            case LiveFrame.Awaited awaited -> writeAwaited(awaited);
+            case LiveFrame.StreamAnnounced announced -> writeStreamAnnounced(announced);
+            case LiveFrame.GrantAhead grant ->
+                writeGrant(FrameKinds.GRANT_AHEAD, grant.alias(), grant.from(), grant.until());
+            case LiveFrame.Revoke revoke -> {
+                out.u8(FrameKinds.REVOKE);
+                out.number(revoke.alias());
+            }
+            case LiveFrame.Interest interest -> {
+                out.u8(FrameKinds.INTEREST);
+                list(interest.wishes(), this::topicInterest);
+            }
+            case LiveFrame.TopicSynced synced -> {
+                out.u8(FrameKinds.TOPIC_SYNCED);
+                out.text(synced.topic());
+            }
+            case LiveFrame.PatternSynced synced -> {
+                out.u8(FrameKinds.PATTERN_SYNCED);
+                out.text(synced.pattern().text());
+            }
+            case LiveFrame.PatternRefused refused -> writePatternRefused(refused);
+            case LiveFrame.Evicted evicted -> {
+                out.u8(FrameKinds.EVICTED);
+                list(evicted.departed(), this::departed);
+            }
+            case LiveFrame.Ended ended -> writeEnded(ended);
+            case LiveFrame.Forget forget -> writeForget(forget);
+            case LiveFrame.Ignored ignored -> {
+                out.u8(FrameKinds.IGNORED);
+                out.number(ignored.alias());
+            }
+            case LiveFrame.Resumed resumed -> {
+                out.u8(FrameKinds.RESUMED);
+                stream(resumed.stream());
+            }
+            case LiveFrame.Demoted demoted -> writeDemoted(demoted);
+            case LiveFrame.Leaving leaving -> {
+                out.u8(FrameKinds.LEAVING);
+                node(leaving.node());
+            }
+            case LiveFrame.Recovery recovery -> write(recovery.message());
+        }
+    }
+
+    private void writeStreamAnnounced(LiveFrame.StreamAnnounced frame) {
         out.u8(FrameKinds.STREAM_ANNOUNCED);
         out.number(frame.alias());
         stream(frame.stream());
@@ -127,63 +180,21 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         flag(frame.publisherBelow());
     }
 
-    @Override
-    public void positions(LiveFrame.Positions frame) {
-        out.u8(FrameKinds.POSITIONS);
-        list(frame.held(), this::heldRange);
-    }
-
-    @Override
-    public void grant(LiveFrame.Grant frame) {
-        grant(FrameKinds.GRANT, frame.alias(), frame.from(), frame.until());
-    }
-
-    @Override
-    public void grantAhead(LiveFrame.GrantAhead frame) {
-        grant(FrameKinds.GRANT_AHEAD, frame.alias(), frame.from(), frame.until());
-    }
-
-    private void grant(int kind, int alias, long from, long until) {
+    private void writeGrant(int kind, int alias, long from, long until) {
         out.u8(kind);
         out.number(alias);
         out.number(from);
         out.number(until);
     }
 
-    @Override
-    public void revoke(LiveFrame.Revoke frame) {
-        out.u8(FrameKinds.REVOKE);
-        out.number(frame.alias());
-    }
-
-    @Override
-    public void interest(LiveFrame.Interest frame) {
-        out.u8(FrameKinds.INTEREST);
-        list(frame.wishes(), this::topicInterest);
-    }
-
-    @Override
-    public void topicSynced(LiveFrame.TopicSynced frame) {
-        out.u8(FrameKinds.TOPIC_SYNCED);
-        out.text(frame.topic());
-    }
-
-    @Override
-    public void patternSynced(LiveFrame.PatternSynced frame) {
-        out.u8(FrameKinds.PATTERN_SYNCED);
-        out.text(frame.pattern().text());
-    }
-
-    @Override
-    public void patternRefused(LiveFrame.PatternRefused frame) {
+    private void writePatternRefused(LiveFrame.PatternRefused frame) {
         out.u8(FrameKinds.PATTERN_REFUSED);
         out.text(frame.pattern().text());
         node(frame.member());
         out.u8(FrameKinds.REFUSAL_CAUSES.indexOf(frame.cause()));
     }
 
-    @Override
-    public void report(LiveFrame.Report frame) {
+    private void writeReport(LiveFrame.Report frame) {
         out.u8(FrameKinds.REPORT);
         flag(more);
         out.number(frame.height());
@@ -193,69 +204,35 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         list(frame.departed(), this::departed);
     }
 
-    @Override
-    public void floors(LiveFrame.Floors frame) {
+    private void writeFloors(LiveFrame.Floors frame) {
         out.u8(FrameKinds.FLOORS);
         term(frame.term());
         list(frame.floors(), this::floor);
     }
 
-    @Override
-    public void awaited(LiveFrame.Awaited frame) {
+    private void writeAwaited(LiveFrame.Awaited frame) {
         out.u8(FrameKinds.AWAITED);
         out.number(frame.alias());
         out.number(frame.until());
     }
 
-    @Override
-    public void evicted(LiveFrame.Evicted frame) {
-        out.u8(FrameKinds.EVICTED);
-        list(frame.departed(), this::departed);
-    }
-
-    @Override
-    public void ended(LiveFrame.Ended frame) {
+    private void writeEnded(LiveFrame.Ended frame) {
         out.u8(FrameKinds.ENDED);
         stream(frame.stream());
         position(frame.last());
         endCause(frame.cause());
     }
 
-    @Override
-    public void forget(LiveFrame.Forget frame) {
+    private void writeForget(LiveFrame.Forget frame) {
         out.u8(FrameKinds.FORGET);
         stream(frame.stream());
         endCause(frame.cause());
     }
 
-    @Override
-    public void ignored(LiveFrame.Ignored frame) {
-        out.u8(FrameKinds.IGNORED);
-        out.number(frame.alias());
-    }
-
-    @Override
-    public void resumed(LiveFrame.Resumed frame) {
-        out.u8(FrameKinds.RESUMED);
-        stream(frame.stream());
-    }
-
-    @Override
-    public void demoted(LiveFrame.Demoted frame) {
+    private void writeDemoted(LiveFrame.Demoted frame) {
         out.u8(FrameKinds.DEMOTED);
         out.number(frame.alias());
         flag(frame.on());
-    }
-
-    @Override
-    public void leaving(LiveFrame.Leaving frame) {
-        out.u8(FrameKinds.LEAVING);
-        node(frame.node());
-    }
-
-    @Override
-    public void recovery(LiveFrame.Recovery frame) {
-        frame.message().accept(this);
     }
 
     private void historyFields(RecoveryMessage.History history) {
@@ -267,14 +244,30 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         });
     }
 
-    @Override
-    public void history(RecoveryMessage.History message) {
-        out.u8(FrameKinds.HISTORY);
-        historyFields(message);
+    private void write(RecoveryMessage message) {
+        switch (message) {
+            case RecoveryMessage.History history -> {
+                out.u8(FrameKinds.HISTORY);
+                historyFields(history);
+            }
+            case RecoveryMessage.Retained retained -> writeRetained(retained);
+            case RecoveryMessage.Acknowledged acknowledged -> writeAcknowledged(acknowledged);
+            case RecoveryMessage.Fetch fetch -> writeFetch(fetch);
+            case RecoveryMessage.Supply supply -> writeSupply(supply);
+            case RecoveryMessage.Unavailable unavailable -> {
+                out.u8(FrameKinds.UNAVAILABLE);
+                stream(unavailable.stream());
+            }
+            case RecoveryMessage.Coverage coverage -> writeCoverage(coverage);
+            case RecoveryMessage.Absent absent -> writeAbsent(absent);
+            case RecoveryMessage.Interrupted interrupted -> writeInterrupted(interrupted);
+            case RecoveryMessage.Dropped dropped -> writeDropped(dropped);
+            case RecoveryMessage.Lost lost -> writeLost(lost);
+            case RecoveryMessage.Refused refused -> writeRefused(refused);
+        }
     }
 
-    @Override
-    public void retained(RecoveryMessage.Retained message) {
+    private void writeRetained(RecoveryMessage.Retained message) {
         out.u8(FrameKinds.RETAINED);
         historyFields(message.history());
         position(message.last());
@@ -282,23 +275,20 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(message.ageNanos());
     }
 
-    @Override
-    public void acknowledged(RecoveryMessage.Acknowledged message) {
+    private void writeAcknowledged(RecoveryMessage.Acknowledged message) {
         out.u8(FrameKinds.ACKNOWLEDGED);
         stream(message.stream());
         out.number(message.offset());
         out.number(message.members());
     }
 
-    @Override
-    public void fetch(RecoveryMessage.Fetch message) {
+    private void writeFetch(RecoveryMessage.Fetch message) {
         out.u8(FrameKinds.FETCH);
         stream(message.stream());
         out.number(message.fromNumber());
     }
 
-    @Override
-    public void supply(RecoveryMessage.Supply message) {
+    private void writeSupply(RecoveryMessage.Supply message) {
         out.u8(FrameKinds.SUPPLY);
         stream(message.stream());
         out.number(message.alias());
@@ -306,14 +296,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(message.until());
     }
 
-    @Override
-    public void unavailable(RecoveryMessage.Unavailable message) {
-        out.u8(FrameKinds.UNAVAILABLE);
-        stream(message.stream());
-    }
-
-    @Override
-    public void coverage(RecoveryMessage.Coverage message) {
+    private void writeCoverage(RecoveryMessage.Coverage message) {
         out.u8(FrameKinds.COVERAGE);
         node(message.root());
         flag(message.partial());
@@ -323,16 +306,14 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(message.retainNanos());
     }
 
-    @Override
-    public void absent(RecoveryMessage.Absent message) {
+    private void writeAbsent(RecoveryMessage.Absent message) {
         out.u8(FrameKinds.ABSENT);
         node(message.member());
         out.number(message.ageNanos());
         out.number(message.forgottenAgeNanos());
     }
 
-    @Override
-    public void interrupted(RecoveryMessage.Interrupted message) {
+    private void writeInterrupted(RecoveryMessage.Interrupted message) {
         out.u8(FrameKinds.INTERRUPTED);
         flag(message.member().isPresent());
         message.member().ifPresent(this::node);
@@ -341,24 +322,21 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(message.hops());
     }
 
-    @Override
-    public void dropped(RecoveryMessage.Dropped message) {
+    private void writeDropped(RecoveryMessage.Dropped message) {
         out.u8(FrameKinds.DROPPED);
         flag(message.topic().isPresent());
         message.topic().ifPresent(out::text);
         out.number(message.ageNanos());
     }
 
-    @Override
-    public void lost(RecoveryMessage.Lost message) {
+    private void writeLost(RecoveryMessage.Lost message) {
         out.u8(FrameKinds.LOST);
         node(message.root());
         out.number(message.losses());
         out.number(message.ageNanos());
     }
 
-    @Override
-    public void refused(RecoveryMessage.Refused message) {
+    private void writeRefused(RecoveryMessage.Refused message) {
         out.u8(FrameKinds.REFUSED);
         out.text(message.topic());
         node(message.member());

@@ -97,7 +97,7 @@ public final class LiveCodec {
     private ByteBuf encode(LiveFrame frame, int bytes, boolean more) {
         // Measuring the frame has already validated its numbers, so writing it cannot throw and leak the buffer.
         ByteBuf payload = Frame.allocateHead(allocator, bytes);
-        frame.accept(new FrameWriter(new FrameBuffer(payload), more));
+        new FrameWriter(new FrameBuffer(payload), more).write(frame);
         return payload;
     }
 

@@ -9,7 +9,7 @@ public final class LiveFrameSize {
     /** Returns the size of the frame's payload in bytes, before any splitting. */
     public static int of(LiveFrame frame) {
         FrameOut.Counter counter = new FrameOut.Counter();
-        frame.accept(new FrameWriter(counter, false));
+        new FrameWriter(counter, false).write(frame);
         return counter.bytes();
     }
 }

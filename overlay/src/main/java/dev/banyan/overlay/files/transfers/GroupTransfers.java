@@ -248,15 +248,36 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        ifRunning(effect.id(), run -> run.runner().closeLinks(effect.peer(), "no longer needed"));
-    }
-
     // ---- effects of the core
 
     @Override
-    public void start(CoordinatorEffect.Start effect) {
+    public void execute(CoordinatorEffect.HostEffect effect) {
+        switch (effect) {
+            case CoordinatorEffect.ResultsChanged changed ->
+                resultsChanged(changed.id(), group.core().outcome(changed.id()));
+            case CoordinatorEffect.Start start -> start(start);
+            case CoordinatorEffect.Refused refused -> refused(refused);
+            case CoordinatorEffect.End end -> end(end);
+            case CoordinatorEffect.CloseBulkLinks close ->
+                ifRunning(close.id(), run -> run.runner().closeLinks(close.peer(), "no longer needed"));
+            case CoordinatorEffect.MakePlan plan -> makePlan(plan);
+            case CoordinatorEffect.SetPlannedParents planned ->
+                ifRunning(planned.id(), run -> run.runner().setPlannedParents(planned.parents()));
+            case CoordinatorEffect.SetSendLimit limit -> setSendLimit(limit);
+            case CoordinatorEffect.SetCrossSiteLimit limit ->
+                ifRunning(limit.id(), run -> run.runner().setCrossSiteLimit(limit.bitsPerSecond()));
+            case CoordinatorEffect.SlotGranted granted ->
+                ifRunning(granted.id(), run -> run.runner().slotGranted(granted.inbound(), granted.slot()));
+            case CoordinatorEffect.VerifySignature verify ->
+                ifRunning(
+                        verify.id(),
+                        run -> run.listener().verification.ifPresent(check -> check.signed(verify.signature())));
+            case CoordinatorEffect.FetchOrigin fetch -> fetches.get().onChosenAsSource(fetch);
+            case CoordinatorEffect.SearchCache search -> fetches.get().lookUp(search.key(), search.isAuthorized());
+        }
+    }
+
+    private void start(CoordinatorEffect.Start effect) {
         TransferHeader header = effect.header();
         TransferCore core = group.core().newTransfer(effect);
         if (effect.learntFrom().isEmpty()) {
@@ -305,8 +326,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 }));
     }
 
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
+    private void refused(CoordinatorEffect.Refused effect) {
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
             fetches.ifStarted().ifPresent(started -> started.refused(effect.id(), effect.reason()));
@@ -319,13 +339,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    @Override
-    public void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
-        ifRunning(effect.id(), run -> run.runner().setPlannedParents(effect.parents()));
-    }
-
-    @Override
-    public void setSendLimit(CoordinatorEffect.SetSendLimit effect) {
+    private void setSendLimit(CoordinatorEffect.SetSendLimit effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
@@ -334,23 +348,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    @Override
-    public void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
-        ifRunning(effect.id(), run -> run.runner().setCrossSiteLimit(effect.bitsPerSecond()));
-    }
-
-    @Override
-    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        ifRunning(effect.id(), run -> run.runner().slotGranted(effect.inbound(), effect.slot()));
-    }
-
-    @Override
-    public void verifySignature(CoordinatorEffect.VerifySignature effect) {
-        ifRunning(effect.id(), run -> run.listener().verification.ifPresent(check -> check.signed(effect.signature())));
-    }
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {
+    private void end(CoordinatorEffect.End effect) {
         Optional<TransferOutcome> outcome = group.core().outcome(effect.id());
         // The last results may have arrived with the message that ends the transfer.
         resultsChanged(effect.id(), outcome);
@@ -371,11 +369,6 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         } else {
             run.runner().cancel(effect.reason());
         }
-    }
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        resultsChanged(effect.id(), group.core().outcome(effect.id()));
     }
 
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
@@ -407,8 +400,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         transfer.update(others);
     }
 
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
+    private void makePlan(CoordinatorEffect.MakePlan effect) {
         PlannerThread.run(
                 effect.job(),
                 fault -> group.runOnLoop(() -> {
@@ -418,16 +410,6 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                     }
                     wiring.tellCoordinator((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job()));
                 }));
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        fetches.get().onChosenAsSource(effect);
-    }
-
-    @Override
-    public void searchCache(CoordinatorEffect.SearchCache effect) {
-        fetches.get().lookUp(effect.key(), effect.isAuthorized());
     }
 
     @Override

@@ -169,7 +169,7 @@ public final class GroupCore {
     }
 
     /**
-     * Creates the core for {@link TransferActions#start}. A recipient's core requests nothing until it knows which chunks
+     * Creates the core for a {@link CoordinatorEffect.Start}. A recipient's core requests nothing until it knows which chunks
      * are on disk.
      */
     public TransferCore newTransfer(CoordinatorEffect.Start start) {

@@ -30,7 +30,7 @@ final class TransferEffects {
             }
             case CoordinatorEffect.OpenBulkLink open -> openBulkLink(open);
             case CoordinatorEffect.ReadyToLeave leave -> group.transfersLeft(leave.unanswered());
-            default -> effect.accept(transfers.get());
+            case CoordinatorEffect.HostEffect forHost -> transfers.get().execute(forHost);
         }
     }
 

@@ -12,14 +12,10 @@ import java.util.Optional;
 
 /** An action that a {@link TransferCoordinator} requests from its shell, the caller that performs its I/O. Effects run in order. */
 public sealed interface CoordinatorEffect {
-    void accept(Visitor visitor);
+    /** An effect that does not concern the tree, so the group's core passes it to its host unchanged. */
+    sealed interface HostEffect extends CoordinatorEffect {}
 
-    record SendMessage(NodeId peer, TransferMessage message) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendMessage(this);
-        }
-    }
+    record SendMessage(NodeId peer, TransferMessage message) implements CoordinatorEffect {}
 
     /**
      * Creates the {@code TransferCore} for a transfer in which this node now takes part.
@@ -30,21 +26,10 @@ public sealed interface CoordinatorEffect {
      */
     record Start(
             TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
-            implements CoordinatorEffect {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.start(this);
-        }
-    }
+            implements HostEffect {}
 
     /** Reports that a peer's message or a local request was rejected, because it is invalid or exceeds a limit. */
-    record Refused(TransferId id, String reason) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.refused(this);
-        }
-    }
+    record Refused(TransferId id, String reason) implements HostEffect {}
 
     /**
      * Dials a bulk link to the peer. The shell responds with {@link TransferCoordinator#bulkLinkOpened} or {@link
@@ -53,75 +38,35 @@ public sealed interface CoordinatorEffect {
      * @param dataAddress the {@code host:port} at which the peer accepts links; empty if the peer is this node's parent
      *     in the group's tree, whose address the shell knows
      */
-    record OpenBulkLink(TransferId id, NodeId peer, Optional<String> dataAddress) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.openBulkLink(this);
-        }
-    }
+    record OpenBulkLink(TransferId id, NodeId peer, Optional<String> dataAddress) implements CoordinatorEffect {}
 
     /** Closes the transfer's bulk links to the peer, both open links and pending dials. */
-    record CloseBulkLinks(TransferId id, NodeId peer) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.closeBulkLinks(this);
-        }
-    }
+    record CloseBulkLinks(TransferId id, NodeId peer) implements HostEffect {}
 
     /**
      * Runs a job that decides whether the transfer needs a new plan, and computes the plan. The shell runs the job off the
      * event loop and then calls {@link TransferCoordinator#planMade}.
      */
-    record MakePlan(TransferId id, PlanJob job) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.makePlan(this);
-        }
-    }
+    record MakePlan(TransferId id, PlanJob job) implements HostEffect {}
 
     /** Passes each stripe's parent to {@code TransferCore#planned}; empty where the plan names none. */
-    record SetPlannedParents(TransferId id, List<Optional<NodeId>> parents) implements CoordinatorEffect {
+    record SetPlannedParents(TransferId id, List<Optional<NodeId>> parents) implements HostEffect {
         public SetPlannedParents {
             parents = List.copyOf(parents);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.setPlannedParents(this);
         }
     }
 
     /** Sets the rate at which this node may send the transfer, summed over all its links; 0 for no limit. */
-    record SetSendLimit(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.setSendLimit(this);
-        }
-    }
+    record SetSendLimit(TransferId id, long bitsPerSecond) implements HostEffect {}
 
     /** Passes a changed cross-site limit to {@link TransferCore#setCrossSiteLimit}. */
-    record SetCrossSiteLimit(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.setCrossSiteLimit(this);
-        }
-    }
+    record SetCrossSiteLimit(TransferId id, long bitsPerSecond) implements HostEffect {}
 
     /** Passes a slot to {@code TransferCore#slotGranted}, in response to {@link TransferCoordinator#slotWanted}. */
-    record SlotGranted(TransferId id, boolean inbound, SiteSlot slot) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.slotGranted(this);
-        }
-    }
+    record SlotGranted(TransferId id, boolean inbound, SiteSlot slot) implements HostEffect {}
 
     /** Passes the source's signature to the shell for verification. The transfer has already started on this node. */
-    record VerifySignature(TransferId id, TransferSignature signature) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.verifySignature(this);
-        }
-    }
+    record VerifySignature(TransferId id, TransferSignature signature) implements HostEffect {}
 
     /**
      * Ends a transfer: cancels its {@link TransferCore} and closes all its bulk links.
@@ -129,7 +74,7 @@ public sealed interface CoordinatorEffect {
      * @param mayReturn whether to keep the partial copy, because the transfer may resume
      * @param cause a code from {@link TransferEndCause}, if one applies
      */
-    record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements CoordinatorEffect {
+    record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements HostEffect {
         public End(TransferId id, String reason, boolean mayReturn) {
             this(id, reason, mayReturn, Optional.empty());
         }
@@ -138,20 +83,10 @@ public sealed interface CoordinatorEffect {
         public boolean isWrongContent() {
             return cause.filter(TransferEndCause.WRONG_CONTENT::equals).isPresent();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.end(this);
-        }
     }
 
     /** Signals, at the source of a transfer, that {@link TransferCoordinator#outcome} has changed. */
-    record ResultsChanged(TransferId id) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.resultsChanged(this);
-        }
-    }
+    record ResultsChanged(TransferId id) implements HostEffect {}
 
     /**
      * Signals that this node may now leave the group.
@@ -161,11 +96,6 @@ public sealed interface CoordinatorEffect {
     record ReadyToLeave(List<TransferId> unanswered) implements CoordinatorEffect {
         public ReadyToLeave {
             unanswered = List.copyOf(unanswered);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.readyToLeave(this);
         }
     }
 
@@ -181,12 +111,7 @@ public sealed interface CoordinatorEffect {
      *     it obtains this many bytes from the origin within a second, and otherwise does nothing
      */
     record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts, long probeBytes)
-            implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.fetchOrigin(this);
-        }
-    }
+            implements HostEffect {}
 
     /**
      * Searches this node's cache for content that a member needs. The shell responds with {@link
@@ -194,44 +119,5 @@ public sealed interface CoordinatorEffect {
      *
      * @param isAuthorized see {@link TransferCoordinator#authorize}
      */
-    record SearchCache(String key, boolean isAuthorized) implements CoordinatorEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.searchCache(this);
-        }
-    }
-
-    interface Visitor {
-        void sendMessage(SendMessage effect);
-
-        void start(Start effect);
-
-        void refused(Refused effect);
-
-        void openBulkLink(OpenBulkLink effect);
-
-        void closeBulkLinks(CloseBulkLinks effect);
-
-        void makePlan(MakePlan effect);
-
-        void setPlannedParents(SetPlannedParents effect);
-
-        void setSendLimit(SetSendLimit effect);
-
-        void setCrossSiteLimit(SetCrossSiteLimit effect);
-
-        void slotGranted(SlotGranted effect);
-
-        void verifySignature(VerifySignature effect);
-
-        void end(End effect);
-
-        void resultsChanged(ResultsChanged effect);
-
-        void readyToLeave(ReadyToLeave effect);
-
-        void fetchOrigin(FetchOrigin effect);
-
-        void searchCache(SearchCache effect);
-    }
+    record SearchCache(String key, boolean isAuthorized) implements HostEffect {}
 }

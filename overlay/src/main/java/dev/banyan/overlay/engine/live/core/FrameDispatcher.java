@@ -28,7 +28,7 @@ final class FrameDispatcher {
 
     void received(PeerLink link, LiveFrame frame) {
         link.lastFrameNanos = state.elapsedNanos();
-        frame.accept(new FrameHandler(link));
+        new FrameHandler(link).handle(frame);
     }
 
     void dataReceived(int linkNumber, int alias, long offset, int bytes, long handle) {
@@ -91,7 +91,7 @@ final class FrameDispatcher {
         state.emit(new LiveEffect.Drop(handle, reason));
     }
 
-    private final class FrameHandler implements LiveFrame.Visitor {
+    private final class FrameHandler {
         private final PeerLink link;
 
         FrameHandler(PeerLink link) {
@@ -107,8 +107,33 @@ final class FrameDispatcher {
             return true;
         }
 
-        @Override
-        public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
+        void handle(LiveFrame frame) {
+            // Cases are tested in order, so the most frequent come first.
+            switch (frame) {
+                case LiveFrame.Grant grant -> onGrant(grant);
+                case LiveFrame.Report report -> onReport(report);
+                case LiveFrame.Floors floors -> onFloors(floors);
+                case LiveFrame.Positions positions -> onPositions(positions);
+                case LiveFrame.Awaited awaited -> onAwaited(awaited);
+                case LiveFrame.StreamAnnounced announced -> onStreamAnnounced(announced);
+                case LiveFrame.GrantAhead grant -> onGrantAhead(grant);
+                case LiveFrame.Revoke revoke -> onRevoke(revoke);
+                case LiveFrame.Interest interest -> onInterest(interest);
+                case LiveFrame.TopicSynced synced -> onTopicSynced(synced);
+                case LiveFrame.PatternSynced synced -> onPatternSynced(synced);
+                case LiveFrame.PatternRefused refused -> onPatternRefused(refused);
+                case LiveFrame.Evicted evicted -> onEvicted(evicted);
+                case LiveFrame.Ended ended -> onEnded(ended);
+                case LiveFrame.Forget forget -> onForget(forget);
+                case LiveFrame.Ignored ignored -> onIgnored(ignored);
+                case LiveFrame.Resumed resumed -> onResumed(resumed);
+                case LiveFrame.Demoted demoted -> onDemoted(demoted);
+                case LiveFrame.Leaving _ -> onLeaving();
+                case LiveFrame.Recovery recovery -> onRecovery(recovery);
+            }
+        }
+
+        private void onStreamAnnounced(LiveFrame.StreamAnnounced frame) {
             if (!link.isNextPeerAlias(frame.alias())) {
                 components
                         .neighbours()
@@ -174,8 +199,7 @@ final class FrameDispatcher {
             return stream;
         }
 
-        @Override
-        public void positions(LiveFrame.Positions frame) {
+        private void onPositions(LiveFrame.Positions frame) {
             for (HeldRange held : frame.held()) {
                 Channel channel = link.byPeerAlias(held.alias());
                 if (channel != null) {
@@ -192,8 +216,7 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void grant(LiveFrame.Grant frame) {
+        private void onGrant(LiveFrame.Grant frame) {
             Channel channel = link.byOwnAlias(frame.alias());
             if (frame.from() < 0 || frame.until() < frame.from() || !link.wasAssignedHere(frame.alias())) {
                 components
@@ -221,8 +244,7 @@ final class FrameDispatcher {
             state.touch(stream);
         }
 
-        @Override
-        public void grantAhead(LiveFrame.GrantAhead frame) {
+        private void onGrantAhead(LiveFrame.GrantAhead frame) {
             if (!checkSenderRole(true, "credit for an unannounced stream")) {
                 return;
             }
@@ -254,8 +276,7 @@ final class FrameDispatcher {
                     && from <= stream.logEnd;
         }
 
-        @Override
-        public void revoke(LiveFrame.Revoke frame) {
+        private void onRevoke(LiveFrame.Revoke frame) {
             Channel channel = link.byOwnAlias(frame.alias());
             if (channel != null) {
                 channel.sendCursor.close();
@@ -266,23 +287,20 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void interest(LiveFrame.Interest frame) {
+        private void onInterest(LiveFrame.Interest frame) {
             if (checkSenderRole(false, "topic interests")) {
                 components.interests().parentInterestsReceived(link, frame.wishes());
             }
         }
 
-        @Override
-        public void topicSynced(LiveFrame.TopicSynced frame) {
+        private void onTopicSynced(LiveFrame.TopicSynced frame) {
             if (checkSenderRole(false, "synchronization marker for topic " + frame.topic())) {
                 components.reports().topicConfirmed(link, frame.topic());
                 components.absences().topicSynced(link);
             }
         }
 
-        @Override
-        public void patternSynced(LiveFrame.PatternSynced frame) {
+        private void onPatternSynced(LiveFrame.PatternSynced frame) {
             if (checkSenderRole(
                     false,
                     "synchronization marker for pattern " + frame.pattern().text())) {
@@ -291,24 +309,21 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void patternRefused(LiveFrame.PatternRefused frame) {
+        private void onPatternRefused(LiveFrame.PatternRefused frame) {
             if (checkSenderRole(false, "refusal of pattern " + frame.pattern().text())
                     && components.reports().refused(link, frame.pattern().key())) {
                 components.interests().patternRefused(frame);
             }
         }
 
-        @Override
-        public void report(LiveFrame.Report frame) {
+        private void onReport(LiveFrame.Report frame) {
             if (checkSenderRole(true, "report")) {
                 components.absences().beforeReport(link, frame);
                 components.reports().apply(link, frame, components.interests());
             }
         }
 
-        @Override
-        public void floors(LiveFrame.Floors frame) {
+        private void onFloors(LiveFrame.Floors frame) {
             if (!checkSenderRole(false, "low watermarks")) {
                 return;
             }
@@ -326,8 +341,7 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void awaited(LiveFrame.Awaited frame) {
+        private void onAwaited(LiveFrame.Awaited frame) {
             Channel channel = link.byPeerAlias(frame.alias());
             if (channel != null) {
                 channel.awaitedOffset = Math.max(channel.awaitedOffset, frame.until());
@@ -336,16 +350,14 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void evicted(LiveFrame.Evicted frame) {
+        private void onEvicted(LiveFrame.Evicted frame) {
             if (checkSenderRole(false, "list of evicted members")) {
                 components.rootDuty().departed(frame.departed());
                 components.absences().evictionsReceived(frame.departed());
             }
         }
 
-        @Override
-        public void ended(LiveFrame.Ended frame) {
+        private void onEnded(LiveFrame.Ended frame) {
             StreamState stream = state.streams.get(frame.stream());
             if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
                 components
@@ -356,15 +368,13 @@ final class FrameDispatcher {
             components.endings().endedReceived(link, frame);
         }
 
-        @Override
-        public void forget(LiveFrame.Forget frame) {
+        private void onForget(LiveFrame.Forget frame) {
             if (checkSenderRole(false, "request to forget " + frame.stream())) {
                 components.endings().forgetReceived(frame);
             }
         }
 
-        @Override
-        public void ignored(LiveFrame.Ignored frame) {
+        private void onIgnored(LiveFrame.Ignored frame) {
             Channel channel = link.byOwnAlias(frame.alias());
             if (channel != null && !channel.stream.archived) {
                 StreamState stream = channel.stream;
@@ -386,15 +396,13 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void resumed(LiveFrame.Resumed frame) {
+        private void onResumed(LiveFrame.Resumed frame) {
             if (checkSenderRole(false, "request to resume " + frame.stream())) {
                 components.endings().resumedReceived(link, frame.stream());
             }
         }
 
-        @Override
-        public void demoted(LiveFrame.Demoted frame) {
+        private void onDemoted(LiveFrame.Demoted frame) {
             Channel channel = link.byPeerAlias(frame.alias());
             if (channel != null) {
                 channel.stream.demotedByNeighbour = frame.on();
@@ -404,17 +412,15 @@ final class FrameDispatcher {
             }
         }
 
-        @Override
-        public void recovery(LiveFrame.Recovery frame) {
+        private void onRecovery(LiveFrame.Recovery frame) {
             if (!link.supportsRecovery) {
                 link.supportsRecovery = true;
                 components.fetches().retryAll();
             }
-            frame.message().accept(new RecoveryDispatcher(state, components, link));
+            new RecoveryDispatcher(state, components, link).dispatch(frame.message());
         }
 
-        @Override
-        public void leaving(LiveFrame.Leaving frame) {
+        private void onLeaving() {
             if (checkSenderRole(true, "leave notice")) {
                 link.leaving = true;
             }

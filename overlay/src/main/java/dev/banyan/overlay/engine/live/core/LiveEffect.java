@@ -5,84 +5,36 @@ import java.util.List;
 
 /** An action that a {@link LiveCore} requests from its shell, which executes the effects in order. */
 public sealed interface LiveEffect {
-    /** Calls the visitor's method for this kind of effect. */
-    void accept(Visitor visitor);
-
     /** Sends a frame on a link. */
-    record SendFrame(int link, LiveFrame frame) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendFrame(this);
-        }
-    }
+    record SendFrame(int link, LiveFrame frame) implements LiveEffect {}
 
     /** Sends bytes of the stream's log on a link. */
-    record SendData(int link, int alias, StreamId stream, long from, int bytes) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sendData(this);
-        }
-    }
+    record SendData(int link, int alias, StreamId stream, long from, int bytes) implements LiveEffect {}
 
     /**
      * Appends received bytes to the log, except for the first {@code skip} bytes. The {@code handle} is the shell's
      * identifier for the received bytes. The shell must call {@link LiveCore#appended} before it passes any other event
      * to the core.
      */
-    record Append(StreamId stream, long handle, int skip, int bytes) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.append(this);
-        }
-    }
+    record Append(StreamId stream, long handle, int skip, int bytes) implements LiveEffect {}
 
     /** Releases received bytes without using them. */
-    record Drop(long handle, DropReason reason) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.drop(this);
-        }
-    }
+    record Drop(long handle, DropReason reason) implements LiveEffect {}
 
     /** Empties the log and restarts it at a message boundary. */
-    record RestartLog(StreamId stream, StreamPosition at) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.restartLog(this);
-        }
-    }
+    record RestartLog(StreamId stream, StreamPosition at) implements LiveEffect {}
 
     /** Releases the bytes of the log below an offset. */
-    record Release(StreamId stream, long below) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.release(this);
-        }
-    }
+    record Release(StreamId stream, long below) implements LiveEffect {}
 
     /** Discards the log. */
-    record DiscardLog(StreamId stream) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.discardLog(this);
-        }
-    }
+    record DiscardLog(StreamId stream) implements LiveEffect {}
 
     /** Allows the local publisher to write up to an offset, which never decreases. */
-    record RaisePublishLimit(StreamId stream, long until) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.raisePublishLimit(this);
-        }
-    }
+    record RaisePublishLimit(StreamId stream, long until) implements LiveEffect {}
 
     /** Fails the local publisher, which can then write nothing more. */
-    record PublisherFailed(StreamId stream, String reason) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.publisherFailed(this);
-        }
-    }
+    record PublisherFailed(StreamId stream, String reason) implements LiveEffect {}
 
     /**
      * Acknowledges a message to its local publisher.
@@ -100,36 +52,16 @@ public sealed interface LiveEffect {
         public ReceiptReady {
             departed = List.copyOf(departed);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.receiptReady(this);
-        }
     }
 
     /** Reports the root's count of the members that subscribe to a local publisher's topic. */
-    record SubscriberCountChanged(StreamId stream, int members) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscriberCountChanged(this);
-        }
-    }
+    record SubscriberCountChanged(StreamId stream, int members) implements LiveEffect {}
 
     /** Fails a subscription, because a limit was reached or an ancestor has refused its pattern. */
-    record SubscriptionFailed(long subscription, String reason) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscriptionFailed(this);
-        }
-    }
+    record SubscriptionFailed(long subscription, String reason) implements LiveEffect {}
 
     /** Reports that the subscription knows all existing streams, and will be notified of any message that it misses. */
-    record SubscriptionReady(long subscription) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscriptionReady(this);
-        }
-    }
+    record SubscriptionReady(long subscription) implements LiveEffect {}
 
     /**
      * Reports that the subscription starts reading a stream.
@@ -143,71 +75,32 @@ public sealed interface LiveEffect {
          * The value of {@code fromNumber} that stands for the message after the last one delivered from this stream.
          */
         public static final long AFTER_LAST_DELIVERED = 0;
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.streamStarted(this);
-        }
     }
 
     /** Delivers bytes of the log to a subscription. */
-    record Deliver(long subscription, StreamId stream, long from, int bytes) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.deliver(this);
-        }
-    }
+    record Deliver(long subscription, StreamId stream, long from, int bytes) implements LiveEffect {}
 
     /**
      * Reports a gap: messages before {@code resume} that were not fully delivered are lost, and delivery continues at
      * {@code resume}.
      */
-    record GapFound(long subscription, StreamId stream, StreamPosition resume, GapReason reason) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.gapFound(this);
-        }
-    }
+    record GapFound(long subscription, StreamId stream, StreamPosition resume, GapReason reason)
+            implements LiveEffect {}
 
     /** Reports that the stream has ended for the subscription. */
-    record StreamEnded(long subscription, StreamId stream, EndCause cause) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.streamEnded(this);
-        }
-    }
+    record StreamEnded(long subscription, StreamId stream, EndCause cause) implements LiveEffect {}
 
     /** Ends a subscription that was too slow and has the policy {@link SlowPolicy#DISCONNECT}. */
-    record DisconnectSubscription(long subscription, StreamId stream) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.disconnectSubscription(this);
-        }
-    }
+    record DisconnectSubscription(long subscription, StreamId stream) implements LiveEffect {}
 
     /** Reports that a neighbour is demoted, because it or its subtree stalled the stream for {@code stalledNanos}. */
-    record NeighbourDemoted(NodeId neighbour, StreamId stream, long stalledNanos) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.neighbourDemoted(this);
-        }
-    }
+    record NeighbourDemoted(NodeId neighbour, StreamId stream, long stalledNanos) implements LiveEffect {}
 
     /** Reports that a lost stream continues, because its publisher has returned. */
-    record StreamResumed(StreamId stream) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.streamResumed(this);
-        }
-    }
+    record StreamResumed(StreamId stream) implements LiveEffect {}
 
     /** Reports that a stream no longer waits for a local subscription, which was too slow. */
-    record SubscriberDemoted(long subscription, StreamId stream, long stalledNanos) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscriberDemoted(this);
-        }
-    }
+    record SubscriberDemoted(long subscription, StreamId stream, long stalledNanos) implements LiveEffect {}
 
     /**
      * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. This effect is
@@ -217,20 +110,10 @@ public sealed interface LiveEffect {
      * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
      * @param stalledNanos a lower bound of the stall's duration so far
      */
-    record BlockedByReceiver(NodeId receiver, StreamId stream, long stalledNanos) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.blockedByReceiver(this);
-        }
-    }
+    record BlockedByReceiver(NodeId receiver, StreamId stream, long stalledNanos) implements LiveEffect {}
 
     /** Reports that a neighbour has found this node too slow, and no longer waits for this node to receive the stream. */
-    record DemotedByNeighbour(NodeId neighbour, StreamId stream) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.demotedByNeighbour(this);
-        }
-    }
+    record DemotedByNeighbour(NodeId neighbour, StreamId stream) implements LiveEffect {}
 
     /**
      * Reports that a stream, topic, member or other item was refused because a configured limit was reached.
@@ -238,91 +121,14 @@ public sealed interface LiveEffect {
      * @param what describes the item in a warning to the operator
      * @param setting the limit's key under {@code banyan.live}
      */
-    record LimitReached(String what, String setting) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.limitReached(this);
-        }
-    }
+    record LimitReached(String what, String setting) implements LiveEffect {}
 
     /** Closes a link whose peer has violated the protocol. The core has already removed the link. */
-    record FailLink(int link, String detail) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.failLink(this);
-        }
-    }
+    record FailLink(int link, String detail) implements LiveEffect {}
 
     /** Notifies the subscription that it may have missed messages. Delivery continues. */
-    record SubscriptionInterrupted(long subscription) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscriptionInterrupted(this);
-        }
-    }
+    record SubscriptionInterrupted(long subscription) implements LiveEffect {}
 
     /** Reports that a stream was archived, so its log will rarely be read. The log is kept until {@link DiscardLog}. */
-    record RetireLog(StreamId stream) implements LiveEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.retireLog(this);
-        }
-    }
-
-    /** Has one method for each kind of effect. */
-    interface Visitor {
-        void sendFrame(SendFrame effect);
-
-        void sendData(SendData effect);
-
-        void append(Append effect);
-
-        void drop(Drop effect);
-
-        void restartLog(RestartLog effect);
-
-        void release(Release effect);
-
-        void discardLog(DiscardLog effect);
-
-        void raisePublishLimit(RaisePublishLimit effect);
-
-        void publisherFailed(PublisherFailed effect);
-
-        void receiptReady(ReceiptReady effect);
-
-        void subscriberCountChanged(SubscriberCountChanged effect);
-
-        void subscriptionFailed(SubscriptionFailed effect);
-
-        void subscriptionReady(SubscriptionReady effect);
-
-        void streamStarted(StreamStarted effect);
-
-        void deliver(Deliver effect);
-
-        void gapFound(GapFound effect);
-
-        void streamEnded(StreamEnded effect);
-
-        void disconnectSubscription(DisconnectSubscription effect);
-
-        void neighbourDemoted(NeighbourDemoted effect);
-
-        void streamResumed(StreamResumed effect);
-
-        void subscriberDemoted(SubscriberDemoted effect);
-
-        void blockedByReceiver(BlockedByReceiver effect);
-
-        void demotedByNeighbour(DemotedByNeighbour effect);
-
-        void limitReached(LimitReached effect);
-
-        void failLink(FailLink effect);
-
-        void subscriptionInterrupted(SubscriptionInterrupted effect);
-
-        void retireLog(RetireLog effect);
-    }
+    record RetireLog(StreamId stream) implements LiveEffect {}
 }

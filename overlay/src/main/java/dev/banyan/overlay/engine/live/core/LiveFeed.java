@@ -76,7 +76,7 @@ public final class LiveFeed {
                 core.paused(nowNanos, host.pausedNanos(nowNanos));
                 List<LiveEffect> effects = next == null ? core.settle(nowNanos) : next.applyTo(core, nowNanos);
                 for (int i = 0; i < effects.size() && !closed; i++) {
-                    effects.get(i).accept(host);
+                    host.execute(effects.get(i));
                 }
                 more = next != null || !effects.isEmpty();
             }

@@ -8,9 +8,6 @@ import java.util.List;
  * new link starts with the full state, followed only by changes. Each end assigns its aliases consecutively from 1.
  */
 public sealed interface LiveFrame {
-    /** Calls the visitor's method for this kind of frame. */
-    void accept(Visitor visitor);
-
     /**
      * Announces a stream and the range of its bytes that the sender has. Every stream is announced to the parent. A stream is
      * announced to a child if the child's subtree wants the topic, and to any neighbour in answer to that neighbour's
@@ -31,22 +28,12 @@ public sealed interface LiveFrame {
             long have,
             long floor,
             boolean publisherBelow)
-            implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.streamAnnounced(this);
-        }
-    }
+            implements LiveFrame {}
 
     /** Updates the range of bytes in the sender's log, for streams that the sender has announced. */
     record Positions(List<HeldRange> held) implements LiveFrame {
         public Positions {
             held = List.copyOf(held);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.positions(this);
         }
     }
 
@@ -56,12 +43,7 @@ public sealed interface LiveFrame {
      *
      * @param alias the alias under which the recipient announced the stream
      */
-    record Grant(int alias, long from, long until) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.grant(this);
-        }
-    }
+    record Grant(int alias, long from, long until) implements LiveFrame {}
 
     /**
      * From child to parent: a {@link Grant} for a stream that the parent has not announced yet, sent by a child that is
@@ -71,12 +53,7 @@ public sealed interface LiveFrame {
      *
      * @param alias the alias under which the sender of this frame announced the stream
      */
-    record GrantAhead(int alias, long from, long until) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.grantAhead(this);
-        }
-    }
+    record GrantAhead(int alias, long from, long until) implements LiveFrame {}
 
     /**
      * Withdraws a {@link Grant}: the recipient stops sending the stream on this link until the next grant. Bytes
@@ -84,12 +61,7 @@ public sealed interface LiveFrame {
      *
      * @param alias the alias that the recipient assigned to the stream
      */
-    record Revoke(int alias) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.revoke(this);
-        }
-    }
+    record Revoke(int alias) implements LiveFrame {}
 
     /**
      * From parent to child: whether any member outside the child's subtree wants these topics. Only changes are sent; a
@@ -99,30 +71,15 @@ public sealed interface LiveFrame {
         public Interest {
             wishes = List.copyOf(wishes);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.interest(this);
-        }
     }
 
     /**
      * From parent to child: confirms a request for a topic. All streams opened before the request have been announced.
      */
-    record TopicSynced(String topic) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.topicSynced(this);
-        }
-    }
+    record TopicSynced(String topic) implements LiveFrame {}
 
     /** Like {@link TopicSynced}, for a pattern. */
-    record PatternSynced(TopicFilter pattern) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.patternSynced(this);
-        }
-    }
+    record PatternSynced(TopicFilter pattern) implements LiveFrame {}
 
     /**
      * From parent to child: the ancestor {@code member} cannot accept the pattern, so the child's request is dropped.
@@ -145,11 +102,6 @@ public sealed interface LiveFrame {
                         case TOPIC_LIMIT ->
                             "has reached its limit of topics and patterns; raise banyan.live.topic-limit there";
                     };
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.patternRefused(this);
         }
     }
 
@@ -181,22 +133,12 @@ public sealed interface LiveFrame {
             extents = List.copyOf(extents);
             departed = List.copyOf(departed);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.report(this);
-        }
     }
 
     /** From parent to child: the low watermarks that have changed, and the term of the root that computed them. */
     record Floors(RootTerm term, List<Floor> floors) implements LiveFrame {
         public Floors {
             floors = List.copyOf(floors);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.floors(this);
         }
     }
 
@@ -207,32 +149,17 @@ public sealed interface LiveFrame {
      *
      * @param alias the alias under which the sender of this frame announced the stream
      */
-    record Awaited(int alias, long until) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.awaited(this);
-        }
-    }
+    record Awaited(int alias, long until) implements LiveFrame {}
 
     /** From parent to child: the departed members, in the order of their departure. */
     record Evicted(List<Departed> departed) implements LiveFrame {
         public Evicted {
             departed = List.copyOf(departed);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.evicted(this);
-        }
     }
 
     /** Ends the stream for all members at {@code last}, the last message that any member has. */
-    record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.ended(this);
-        }
-    }
+    record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {}
 
     /**
      * From the root down: orders each node to move an ended stream to its {@link Archive}. All subscribing members that
@@ -241,12 +168,7 @@ public sealed interface LiveFrame {
      * @param cause the cause of the end as the root knows it. If it is {@link EndCause#LOST}, the publisher's node is
      *     no longer in the group, and may have more messages
      */
-    record Forget(StreamId stream, EndCause cause) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.forget(this);
-        }
-    }
+    record Forget(StreamId stream, EndCause cause) implements LiveFrame {}
 
     /**
      * Refuses the announcement of a stream, because the sender of this frame has no room for the stream or considers it
@@ -258,89 +180,21 @@ public sealed interface LiveFrame {
      *
      * @param alias the alias under which the recipient announced the stream
      */
-    record Ignored(int alias) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.ignored(this);
-        }
-    }
+    record Ignored(int alias) implements LiveFrame {}
 
     /** From the root down: a lost stream continues, because its publisher has returned. */
-    record Resumed(StreamId stream) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.resumed(this);
-        }
-    }
+    record Resumed(StreamId stream) implements LiveFrame {}
 
     /**
      * Demotes the recipient as a reader of the stream or, if {@code on} is false, ends the demotion.
      *
      * @param alias the alias under which the sender of this frame announced the stream
      */
-    record Demoted(int alias, boolean on) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.demoted(this);
-        }
-    }
+    record Demoted(int alias, boolean on) implements LiveFrame {}
 
     /** From child to parent: the sender is leaving the group permanently. */
-    record Leaving(NodeId node) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.leaving(this);
-        }
-    }
+    record Leaving(NodeId node) implements LiveFrame {}
 
     /** Carries a {@link RecoveryMessage}, with which subscriptions catch up after an outage. */
-    record Recovery(RecoveryMessage message) implements LiveFrame {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.recovery(this);
-        }
-    }
-
-    /** Has one method for each kind of frame. */
-    interface Visitor {
-        void streamAnnounced(StreamAnnounced frame);
-
-        void positions(Positions frame);
-
-        void grant(Grant frame);
-
-        void grantAhead(GrantAhead frame);
-
-        void revoke(Revoke frame);
-
-        void interest(Interest frame);
-
-        void topicSynced(TopicSynced frame);
-
-        void patternSynced(PatternSynced frame);
-
-        void patternRefused(PatternRefused frame);
-
-        void report(Report frame);
-
-        void floors(Floors frame);
-
-        void awaited(Awaited frame);
-
-        void evicted(Evicted frame);
-
-        void ended(Ended frame);
-
-        void forget(Forget frame);
-
-        void ignored(Ignored frame);
-
-        void resumed(Resumed frame);
-
-        void demoted(Demoted frame);
-
-        void leaving(Leaving frame);
-
-        void recovery(Recovery frame);
-    }
+    record Recovery(RecoveryMessage message) implements LiveFrame {}
 }

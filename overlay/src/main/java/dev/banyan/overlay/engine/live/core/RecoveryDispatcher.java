@@ -1,10 +1,29 @@
 package dev.banyan.overlay.engine.live.core;
 
 /** Dispatches a neighbour's {@link RecoveryMessage}s to the components of {@link LiveCore}. */
-record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, PeerLink link)
-        implements RecoveryMessage.Visitor {
-    @Override
-    public void history(RecoveryMessage.History message) {
+record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, PeerLink link) {
+    void dispatch(RecoveryMessage message) {
+        switch (message) {
+            case RecoveryMessage.History history -> onHistory(history);
+            case RecoveryMessage.Retained retained -> onRetained(retained);
+            case RecoveryMessage.Acknowledged acknowledged -> onAcknowledged(acknowledged);
+            case RecoveryMessage.Fetch fetch -> parts.fetches().fetchReceived(link, fetch);
+            case RecoveryMessage.Supply supply -> onSupply(supply);
+            case RecoveryMessage.Unavailable unavailable ->
+                parts.fetches().unavailableReceived(link, unavailable.stream());
+            case RecoveryMessage.Coverage coverage -> parts.absences().coverageReceived(link, coverage);
+            case RecoveryMessage.Absent absent -> onAbsent(absent);
+            case RecoveryMessage.Interrupted interrupted -> onInterrupted(interrupted);
+            case RecoveryMessage.Dropped dropped -> {
+                state.earlyDrops.received(link, dropped);
+                parts.absences().droppedReceived(link, dropped);
+            }
+            case RecoveryMessage.Lost lost -> parts.absences().lostReceived(link, lost);
+            case RecoveryMessage.Refused refused -> onRefused(refused);
+        }
+    }
+
+    private void onHistory(RecoveryMessage.History message) {
         StreamState stream = state.streams.get(message.stream());
         if (stream == null) {
             link.history = message;
@@ -13,15 +32,13 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
         }
     }
 
-    @Override
-    public void retained(RecoveryMessage.Retained message) {
+    private void onRetained(RecoveryMessage.Retained message) {
         StreamId id = message.history().stream();
         link.refusedStreams.remove(id);
         parts.endings().retainedReceived(link, message);
     }
 
-    @Override
-    public void acknowledged(RecoveryMessage.Acknowledged message) {
+    private void onAcknowledged(RecoveryMessage.Acknowledged message) {
         StreamState stream = state.stream(message.stream());
         if (stream == null) {
             link.acknowledged = message;
@@ -30,13 +47,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
         }
     }
 
-    @Override
-    public void fetch(RecoveryMessage.Fetch message) {
-        parts.fetches().fetchReceived(link, message);
-    }
-
-    @Override
-    public void supply(RecoveryMessage.Supply message) {
+    private void onSupply(RecoveryMessage.Supply message) {
         if (link.isNextPeerAlias(message.alias())) {
             parts.fetches().supplyReceived(link, message);
         } else {
@@ -47,43 +58,19 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
         }
     }
 
-    @Override
-    public void unavailable(RecoveryMessage.Unavailable message) {
-        parts.fetches().unavailableReceived(link, message.stream());
-    }
-
-    @Override
-    public void coverage(RecoveryMessage.Coverage message) {
-        parts.absences().coverageReceived(link, message);
-    }
-
-    @Override
-    public void absent(RecoveryMessage.Absent message) {
+    private void onAbsent(RecoveryMessage.Absent message) {
         if (link.isChild()) {
             parts.absences().absentReceived(message);
         }
     }
 
-    @Override
-    public void interrupted(RecoveryMessage.Interrupted message) {
+    private void onInterrupted(RecoveryMessage.Interrupted message) {
         if (!link.isChild()) {
             parts.absences().interrupt(message);
         }
     }
 
-    @Override
-    public void dropped(RecoveryMessage.Dropped message) {
-        state.earlyDrops.received(link, message);
-        parts.absences().droppedReceived(link, message);
-    }
-
-    @Override
-    public void lost(RecoveryMessage.Lost message) {
-        parts.absences().lostReceived(link, message);
-    }
-
-    @Override
-    public void refused(RecoveryMessage.Refused message) {
+    private void onRefused(RecoveryMessage.Refused message) {
         if (link.isChild()) {
             parts.reports().refusals.received(link, message);
         }

@@ -12,9 +12,6 @@ public sealed interface RecoveryMessage {
     /** The maximum number of marks in a {@link History}. */
     int MARKS_MAX = 64;
 
-    /** Calls the visitor's method for this kind of message. */
-    void accept(Visitor visitor);
-
     /** States that the message with this number was published at least {@code ageNanos} ago. */
     record Mark(long number, long ageNanos) {}
 
@@ -30,11 +27,6 @@ public sealed interface RecoveryMessage {
         public History {
             marks = List.copyOf(marks);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.history(this);
-        }
     }
 
     /**
@@ -42,12 +34,7 @@ public sealed interface RecoveryMessage {
      *
      * @param ageNanos the time since the stream was archived
      */
-    record Retained(History history, StreamPosition last, EndCause cause, long ageNanos) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.retained(this);
-        }
-    }
+    record Retained(History history, StreamPosition last, EndCause cause, long ageNanos) implements RecoveryMessage {}
 
     /**
      * Tells a publisher how much of its closed stream the subscribing members have received. The root normally
@@ -57,22 +44,12 @@ public sealed interface RecoveryMessage {
      * @param offset a byte offset in the stream
      * @param members the number of subscribing members that had the bytes below {@code offset}
      */
-    record Acknowledged(StreamId stream, long offset, int members) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.acknowledged(this);
-        }
-    }
+    record Acknowledged(StreamId stream, long offset, int members) implements RecoveryMessage {}
 
     /**
      * Requests an archived stream from message {@code fromNumber}. Answered by {@link Supply} or {@link Unavailable}.
      */
-    record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.fetch(this);
-        }
-    }
+    record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {}
 
     /**
      * Answers {@link Fetch} with the range of the stream that the sender can serve. The receiver may start the transfer
@@ -82,20 +59,10 @@ public sealed interface RecoveryMessage {
      * @param low the message boundary at which the range starts
      * @param until the byte offset at which the range ends
      */
-    record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.supply(this);
-        }
-    }
+    record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {}
 
     /** Answers {@link Fetch} if no member on the sender's side of the link has the requested messages. */
-    record Unavailable(StreamId stream) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.unavailable(this);
-        }
-    }
+    record Unavailable(StreamId stream) implements RecoveryMessage {}
 
     /**
      * States whether the tree contains all members of the group. Sent from the root down the tree.
@@ -108,12 +75,7 @@ public sealed interface RecoveryMessage {
      * @param retainNanos the root's {@code banyan.live.retain}
      */
     record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos, long retainNanos)
-            implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.coverage(this);
-        }
-    }
+            implements RecoveryMessage {}
 
     /**
      * Towards the root: a member is or was cut off from this tree, and may have published or missed messages meanwhile.
@@ -123,12 +85,7 @@ public sealed interface RecoveryMessage {
      *     since the newest of them was archived; otherwise {@link #AGE_NANOS_MAX}. The root uses this time to decide
      *     whether to interrupt all subscriptions.
      */
-    record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.absent(this);
-        }
-    }
+    record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {}
 
     /**
      * From parent to child: orders the recipient to interrupt the subscriptions in its subtree.
@@ -138,12 +95,7 @@ public sealed interface RecoveryMessage {
      * @param hops the number of links that the message may still cross, so that it does not circulate forever while
      *     parent links temporarily form a cycle
      */
-    record Interrupted(Optional<NodeId> member, Optional<String> topic, int hops) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.interrupted(this);
-        }
-    }
+    record Interrupted(Optional<NodeId> member, Optional<String> topic, int hops) implements RecoveryMessage {}
 
     /**
      * Sent to a new neighbour instead of {@link Retained} for streams that were dropped from the archive before their
@@ -152,12 +104,7 @@ public sealed interface RecoveryMessage {
      * @param topic the topic of these streams; empty if any topic may be affected
      * @param ageNanos the time since the newest of these streams was archived
      */
-    record Dropped(Optional<String> topic, long ageNanos) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.dropped(this);
-        }
-    }
+    record Dropped(Optional<String> topic, long ageNanos) implements RecoveryMessage {}
 
     /**
      * Reports the latest time, as far as the sender knows, at which a root interrupted all subscriptions. Sent both up
@@ -166,12 +113,7 @@ public sealed interface RecoveryMessage {
      *
      * @param losses the root's count of such interruptions, which identifies this interruption
      */
-    record Lost(NodeId root, long losses, long ageNanos) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.lost(this);
-        }
-    }
+    record Lost(NodeId root, long losses, long ageNanos) implements RecoveryMessage {}
 
     /**
      * Towards the root: a member may be subscribed to a topic that one of its ancestors has refused, because the
@@ -179,37 +121,5 @@ public sealed interface RecoveryMessage {
      *
      * @param on true to report the refusal, false to withdraw it; closing the link also withdraws it
      */
-    record Refused(String topic, NodeId member, boolean on) implements RecoveryMessage {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.refused(this);
-        }
-    }
-
-    /** Has one method for each kind of message. */
-    interface Visitor {
-        void history(History message);
-
-        void retained(Retained message);
-
-        void acknowledged(Acknowledged message);
-
-        void fetch(Fetch message);
-
-        void supply(Supply message);
-
-        void unavailable(Unavailable message);
-
-        void coverage(Coverage message);
-
-        void absent(Absent message);
-
-        void interrupted(Interrupted message);
-
-        void dropped(Dropped message);
-
-        void lost(Lost message);
-
-        void refused(Refused message);
-    }
+    record Refused(String topic, NodeId member, boolean on) implements RecoveryMessage {}
 }

@@ -1,7 +1,10 @@
 package dev.banyan.overlay.engine.live.core;
 
 /** Executes the effects of a {@link LiveCore}. While doing so, it may queue further inputs in the {@link LiveFeed}. */
-public interface StreamHost extends LiveEffect.Visitor {
+public interface StreamHost {
+    /** Executes one effect. Effects arrive in the order in which the core emitted them. */
+    void execute(LiveEffect effect);
+
     /** Called when all queued inputs and their effects have been processed. */
     void settled();
 
