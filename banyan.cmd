@@ -17,7 +17,7 @@ if not exist "%_b_home%\lib\" goto no_jars
 
 rem ---- Java
 
-set "_b_remedy=install Java 17 or newer, or set JAVA_HOME to one"
+set "_b_remedy=install Java 25 or newer, or set JAVA_HOME to one"
 set "_b_java="
 set "_b_version="
 if not defined JAVA_HOME goto search_path
@@ -44,7 +44,7 @@ if not defined _b_version goto unknown_java
 :check_version
 set "_b_version=%_b_version:"=%"
 for /f "delims=.+-" %%a in ("%_b_version%") do set "_b_major=%%a"
-if %_b_major% LSS 17 goto old_java
+if %_b_major% LSS 25 goto old_java
 
 rem ---- the options of the JVM
 
@@ -65,7 +65,6 @@ set "_b_compiler=%_b_compiler% -XX:Tier3InvocationThreshold=100"
 set "_b_compiler=%_b_compiler% %_b_scale%,dev.banyan.overlay.engine.live.*::*,0.1 %_b_scale%,dev.banyan.overlay.topic.*::*,0.1"
 set "_b_lasting=-XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=3 -XX:MaxInlineLevel=2 -XX:FreqInlineSize=70 -XX:InlineSmallCode=500"
 set "_b_lasting=%_b_lasting% -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.samplingInterval=4096"
-if %_b_major% LSS 25 set "_b_lasting=%_b_lasting% -XX:PerfDataSamplingInterval=1000"
 set "_b_lasting=%_b_lasting% -XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=5000"
 
 set "_b_command=%~1"
@@ -97,7 +96,7 @@ if not "%_b_given:HeapSize=%"=="%_b_given%" set "_b_heap="
 if not "%_b_given:MaxRAM=%"=="%_b_given%" set "_b_heap="
 if not "%_b_given:-Xlog=%"=="%_b_given%" set "_b_warnings="
 set "_b_options=%_b_warnings% %_b_collector% %_b_heap% %_b_tuning%"
-if %_b_major% GEQ 24 set "_b_options=%_b_options% --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+set "_b_options=%_b_options% --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 
 set "_b_node="
 if exist "%_b_home%\conf\node.conf" set _b_node="-Dbanyan.node=%_b_home%\conf\node.conf"

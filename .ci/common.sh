@@ -4,8 +4,10 @@
 # The default collector takes CPU time that the compiler and the tests need.
 export MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC}
 
-kubernetes=${XDG_CACHE_HOME:-$HOME/.cache}/banyan/kubernetes
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/banyan
+kubernetes=$cache/kubernetes
 PATH=$PATH:/usr/sbin:/sbin:$kubernetes/bin
+export NODE_PATH=$cache/npm/node_modules
 
 faults_without_corruption=kill,pause,starve,power-loss,restart-all,partition,one-way,packet-loss,slow-link,disk-full,clock-jump
 
@@ -29,15 +31,29 @@ install_programs() {
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
 }
 
+# Fails unless a program is recent enough. Takes its name, the minimum version, and a command that prints the version in its first line.
+require_version() {
+    local name=$1 minimum=$2 found
+    shift 2
+    found=$("$@" 2>/dev/null | sed -n '1s/.*[ v]\([0-9][0-9.]*\).*/\1/p') || :
+    printf '%s\n' "$minimum" "${found:-0}" | sort -C -V && return
+    echo "ci: $name $minimum or newer is required, but '$*' reports ${found:-no version}; see CONTRIBUTING.md" >&2
+    return 1
+}
+
 install_build_tools() {
-    install_programs javac:openjdk-17-jdk-headless mvn:maven git
+    require_version JDK 25 javac --version
+    require_version Maven 3.10 mvn -B --version
+    install_programs git
 }
 
 install_test_tools() {
+    require_version Node.js 26 node --version
     install_programs docker-registry skopeo ctr:containerd runc tinyproxy:tinyproxy-bin getfattr:attr getfacl:acl getcap:libcap2-bin \
         nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap \
-        nft:nftables mkfs.ext4:e2fsprogs xfs_io:xfsprogs faketime rsync python3 pip3:python3-pip npm node:nodejs /usr/share/nodejs/eventsource:node-eventsource \
+        nft:nftables mkfs.ext4:e2fsprogs xfs_io:xfsprogs faketime rsync python3 pip3:python3-pip \
         /var/lib/dpkg/info/python3-libtorrent.list:python3-libtorrent
+    [[ -d $NODE_PATH/eventsource ]] || npm install --prefix "$cache/npm" --ignore-scripts --no-audit --no-fund eventsource@5
     # Debian does not package the API server for the test of the Helm chart.
     if ! command -v kube-apiserver >/dev/null; then
         if ! command -v micromamba >/dev/null; then

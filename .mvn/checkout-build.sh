@@ -18,13 +18,13 @@ fingerprint() {
 }
 
 require_maven() {
-    install="install Maven 3.8 or newer (Debian, Ubuntu: apt-get install maven)"
+    install="install Maven 3.10 or newer (README.md has the commands)"
     maven=$(command -v mvn) || maven=${MAVEN_HOME:+$MAVEN_HOME/bin/mvn}
     [ -x "$maven" ] || fail "no Maven found, and Banyan has to be built: no mvn is on the PATH and MAVEN_HOME has none; $install"
     found=$("$maven" -v 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p')
     case $found in
         '') fail "$maven does not run: '$maven -v' prints no version; $install" ;;
-        [12].* | 3.[0-7] | 3.[0-7].*) fail "Maven $found ($maven) is too old; $install" ;;
+        [12].* | 3.[0-9] | 3.[0-9].*) fail "Maven $found ($maven) is too old; $install" ;;
     esac
 }
 

@@ -20,8 +20,7 @@
     <packages.directory>${banyan.root}/target/packages</packages.directory>
     <!-- JDK modules of the archive with a bundled Java: those that nodes need, and jcmd for diagnosis. It has all of the JDK's security providers,
          because the search for a missing one would load Bouncy Castle's. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.smartcardio,java.sql,java.xml,java.xml.crypto,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.security.jgss,jdk.unsupported</runtime.modules>
-    <runtime.skip>true</runtime.skip>
+    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.smartcardio,java.sql,java.xml,java.xml.crypto,jdk.charsets,jdk.crypto.cryptoki,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.security.jgss,jdk.unsupported</runtime.modules>
     <!-- For the Debian package. Set -Dbanyan.maintainer="NAME <ADDRESS>" when distributing it. -->
     <banyan.maintainer>Banyan maintainers &lt;maintainers@banyan.invalid&gt;</banyan.maintainer>
   </properties>
@@ -323,28 +322,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- jlink needs the jmods of the JDK; from Java 24 on, a JDK without them links from its own image. -->
-    <profile>
-      <id>link-from-jmods</id>
-      <activation>
-        <file>
-          <exists>${java.home}/jmods/java.base.jmod</exists>
-        </file>
-      </activation>
-      <properties>
-        <runtime.skip>false</runtime.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>link-from-image</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <runtime.skip>false</runtime.skip>
-      </properties>
-    </profile>
-    <!-- The archive with a Java of its own, where the JDK can make one. -->
+    <!-- The archive with a Java of its own. -->
     <profile>
       <id>runtime</id>
       <activation>
@@ -395,7 +373,6 @@
                 </goals>
                 <phase>${banyan.package-files.phase}</phase>
                 <configuration>
-                  <skip>${runtime.skip}</skip>
                   <executable>${java.home}/bin/jlink</executable>
                   <arguments>
                     <argument>--add-modules</argument>
@@ -417,7 +394,6 @@
                 </goals>
                 <phase>${banyan.package-files.phase}</phase>
                 <configuration>
-                  <skip>${runtime.skip}</skip>
                   <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
@@ -441,7 +417,6 @@
                 </goals>
                 <phase>${banyan.packages.phase}</phase>
                 <configuration>
-                  <skipAssembly>${runtime.skip}</skipAssembly>
                   <finalName>banyan-${project.version}-linux-${os.arch}</finalName>
                   <descriptors>
                     <descriptor>src/assembly/runtime.xml</descriptor>

@@ -14,7 +14,7 @@ Packager: %{banyan_maintainer}
 %{?banyan_url:URL: %{banyan_url}}
 BuildArch: noarch
 AutoReqProv: no
-Requires: (jre-25-headless or jre-21-headless or jre-17-headless)
+Requires: jre-25-headless
 Requires: coreutils, findutils, grep, sed
 Requires(post): coreutils, /usr/bin/systemd-sysusers
 Recommends: attr

@@ -13,8 +13,6 @@ public final class Programs {
     /** Debian's directory for servers, which is not on every user's PATH. */
     private static final String SBIN = "/usr/sbin";
 
-    private static final int NATIVE_ACCESS_WARNINGS_SINCE = 24;
-
     private Programs() {}
 
     /** Returns the path of a tool of the running JDK, such as {@code java}. It may not exist. */
@@ -25,9 +23,7 @@ public final class Programs {
     /** Returns the command that runs a main class on this JDK, without warnings about native access. */
     public static List<String> java(List<String> options, String classPath, String mainClass) {
         List<String> command = new ArrayList<>(List.of(jdkTool("java").toString()));
-        if (Runtime.version().feature() >= NATIVE_ACCESS_WARNINGS_SINCE) {
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
+        command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(options);
         command.addAll(List.of("-cp", classPath, mainClass));
         return command;

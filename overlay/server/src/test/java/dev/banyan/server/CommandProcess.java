@@ -53,9 +53,7 @@ public final class CommandProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(JAVA);
         command.addAll(QUICK_START);
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
+        command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         boolean current = classPath.equals(THIS_BUILD);
         command.addAll(current ? TestClassArchive.options() : List.of("-cp", classPath));
         command.add(current || hasServerJar(classPath) ? Main.class.getName() : EARLY_MAIN);

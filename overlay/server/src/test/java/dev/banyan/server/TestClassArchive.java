@@ -51,12 +51,11 @@ final class TestClassArchive {
     private static void create() throws IOException, InterruptedException {
         Path partial = Path.of(ARCHIVE + ".new");
         Files.deleteIfExists(ARCHIVE);
-        // Without -Xbatch, Java 17 never compiles a method that was queued at the dump (JDK-8306460).
         ProcessBuilder dump = new ProcessBuilder(
                 CommandProcess.JAVA,
                 "-XX:ArchiveClassesAtExit=" + partial,
                 "-XX:TieredStopAtLevel=1",
-                "-Xbatch",
+                "--enable-native-access=ALL-UNNAMED",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
                 "-Xlog:all=off:stdout",

@@ -18,8 +18,8 @@ public final class JvmTools {
             Pattern.compile("(?m)^java\\.cls\\.(loadedClasses|sharedLoadedClasses)=(\\d+)");
     private static final Pattern UNLOADED =
             Pattern.compile("(?m)^java\\.cls\\.(unloadedClasses|sharedUnloadedClasses)=(\\d+)");
-    /** A thread's name and ID. JDK 17 prints the ID in hexadecimal, and later versions in decimal. */
-    private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .*\\bnid=(0x[0-9a-f]+|\\d+)");
+    /** A thread's name and ID. */
+    private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .*\\bnid=(\\d+)");
 
     /** A line of {@code VM.class_hierarchy}. */
     private static final Pattern CLUSTER_CLASS =
@@ -70,7 +70,7 @@ public final class JvmTools {
 
     static Map<Long, String> names(String threads) {
         Map<Long, String> names = new TreeMap<>();
-        THREAD.matcher(threads).results().forEach(thread -> names.put(Long.decode(thread.group(2)), thread.group(1)));
+        THREAD.matcher(threads).results().forEach(thread -> names.put(Long.valueOf(thread.group(2)), thread.group(1)));
         return names;
     }
 

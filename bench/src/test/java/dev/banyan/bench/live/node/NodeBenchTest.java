@@ -136,11 +136,11 @@ class NodeBenchTest {
     }
 
     @Test
-    void readsTheNumbersOfThreadsAsEveryJdkWritesThem() {
+    void readsTheNumbersOfThreadsFromAThreadDump() {
         assertThat(JvmTools.names("""
-                        "main" #1 prio=5 os_prio=0 cpu=1.0ms elapsed=2s tid=0x00007f nid=0x1f waiting on condition  [0x0]
+                        "main" #1 [31] prio=5 os_prio=0 cpu=1.0ms elapsed=2s tid=0x00007f nid=31 waiting on condition  [0x0]
                         "worker \\"x\\"" #12 [32] daemon prio=5 os_prio=0 cpu=1.0ms elapsed=2s tid=0x00007f nid=32 runnable  [0x0]
-                        "GC Thread#0" os_prio=0 cpu=0.55ms elapsed=2s tid=0x00007f nid=0x21 runnable
+                        "GC Thread#0" os_prio=0 cpu=0.55ms elapsed=2s tid=0x00007f nid=33 runnable
                         """)).isEqualTo(Map.of(31L, "main", 32L, "worker \\\"x\\\"", 33L, "GC Thread#0"));
     }
 

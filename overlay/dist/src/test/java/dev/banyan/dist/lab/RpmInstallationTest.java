@@ -35,7 +35,7 @@ class RpmInstallationTest {
             Summary: Stand-in
             License: Apache-2.0
             BuildArch: noarch
-            Provides: jre-17-headless, /bin/sh, /usr/bin/systemd-sysusers, coreutils, findutils, grep, sed
+            Provides: jre-25-headless, /bin/sh, /usr/bin/systemd-sysusers, coreutils, findutils, grep, sed
             %description
             %install
             mkdir -p %{buildroot}/usr/lib/jvm/stand-in
@@ -60,7 +60,7 @@ class RpmInstallationTest {
         try (Lab lab = new Lab(directory)) {
             buildPackages(lab);
             Machine first = lab.boot("first", "rpm");
-            assertThat(first.attempt("rpm -i /share/this.rpm").text()).contains("jre-17-headless", "is needed by");
+            assertThat(first.attempt("rpm -i /share/this.rpm").text()).contains("jre-25-headless", "is needed by");
             first.run("rpm -i /share/system-1-*.rpm");
             assertThat(first.run("rpm -i /share/this.rpm"))
                     .contains("run 'banyan init'")

@@ -71,7 +71,7 @@ final class Checkout implements AutoCloseable {
     private static final String MAVEN = """
             #!/bin/sh
             if [ "$1" = -v ]; then
-                echo "Apache Maven ${MAVEN_SAYS:-3.9.9} (0000)"
+                echo "Apache Maven ${MAVEN_SAYS:-3.10.3} (0000)"
                 exit 0
             fi
             for argument; do
@@ -144,7 +144,7 @@ final class Checkout implements AutoCloseable {
             }
         }
         jdk = directory.resolve("the jdk");
-        installJdk("21.0.1");
+        installJdk("25.0.1");
         executable(jdk.resolve("bin/javac"), "#!/bin/sh\n");
         executable(tools.resolve("mvn"), MAVEN);
         environment.put("PATH", tools.toString());

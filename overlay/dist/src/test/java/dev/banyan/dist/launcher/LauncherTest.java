@@ -186,23 +186,23 @@ class LauncherTest {
         checkout.unset("JAVA_HOME");
 
         assertFailsWith(
-                "banyan: no Java found: JAVA_HOME is not set and no java is on the PATH; install JDK 17 or newer");
+                "banyan: no Java found: JAVA_HOME is not set and no java is on the PATH; install JDK 25 or newer");
     }
 
     @Test
     void saysThatJavaHomeHoldsNoJava() throws Exception {
         checkout.set("JAVA_HOME", "/nonexistent");
 
-        assertFailsWith("banyan: JAVA_HOME is /nonexistent, which has no bin/java; install JDK 17 or newer");
+        assertFailsWith("banyan: JAVA_HOME is /nonexistent, which has no bin/java; install JDK 25 or newer");
     }
 
     @Test
     void saysThatJavaIsTooOld() throws Exception {
         checkout.installJdk("1.8.0_402");
-        assertFailsWith("banyan: Java 1.8.0_402 in " + checkout.jdk + " is too old; install JDK 17 or newer");
+        assertFailsWith("banyan: Java 1.8.0_402 in " + checkout.jdk + " is too old; install JDK 25 or newer");
 
-        checkout.installJdk("11.0.2");
-        assertFailsWith("banyan: Java 11.0.2 in " + checkout.jdk + " is too old; install JDK 17 or newer");
+        checkout.installJdk("24.0.2");
+        assertFailsWith("banyan: Java 24.0.2 in " + checkout.jdk + " is too old; install JDK 25 or newer");
     }
 
     @Test
@@ -210,7 +210,7 @@ class LauncherTest {
         checkout.removeCompiler();
 
         assertFailsWith(
-                "banyan: Java 21.0.1 in " + checkout.jdk + " has no compiler, and Banyan has to be built; install");
+                "banyan: Java 25.0.1 in " + checkout.jdk + " has no compiler, and Banyan has to be built; install");
     }
 
     @Test
@@ -228,20 +228,20 @@ class LauncherTest {
 
         assertFailsWith(
                 "banyan: no Maven found, and Banyan has to be built: no mvn is on the PATH and MAVEN_HOME has none;"
-                        + " install Maven 3.8 or newer");
+                        + " install Maven 3.10 or newer");
     }
 
     @Test
     void saysThatMavenIsTooOld() throws Exception {
-        checkout.set("MAVEN_SAYS", "3.6.3");
+        checkout.set("MAVEN_SAYS", "3.9.16");
 
-        assertFailsWith("banyan: Maven 3.6.3 (");
-        assertFailsWith("is too old; install Maven 3.8 or newer");
+        assertFailsWith("banyan: Maven 3.9.16 (");
+        assertFailsWith("is too old; install Maven 3.10 or newer");
     }
 
     @Test
     void acceptsEveryNewerMaven() throws Exception {
-        for (String version : List.of("3.8.7", "3.10.0", "4.0.0-rc-4")) {
+        for (String version : List.of("3.10.0", "3.11.1", "4.0.0-rc-4")) {
             checkout.set("MAVEN_SAYS", version);
             checkout.write("pom.xml", version);
             assertThat(checkout.run()).as(version).returns(0, Result::exitCode);
@@ -396,7 +396,7 @@ class LauncherTest {
                 .satisfies(option -> assertThat(Path.of(option.substring(option.indexOf('=') + 1)))
                         .exists());
 
-        checkout.installJdk("17.0.1");
+        checkout.installJdk("25.0.2");
         assertThat(checkout.run().out()).as("of another JVM").doesNotContain("-XX:SharedArchiveFile=");
     }
 
@@ -420,7 +420,7 @@ class LauncherTest {
 
     @Test
     void aLastingCommandStartsProgramsWithoutTheHelperThatAJavaUpdateReplaces() throws Exception {
-        assertThat(checkout.run("answer").out()).containsPattern("-Djdk.lang.Process.launchMechanism=V?FORK");
+        assertThat(checkout.run("answer").out()).contains("-Djdk.lang.Process.launchMechanism=FORK");
     }
 
     @Test
@@ -504,9 +504,10 @@ class LauncherTest {
     }
 
     @Test
-    void newerJavaGetsTheOptionsThatOnlyItKnows() throws Exception {
-        assertThat(checkout.run().out()).doesNotContain("--sun-misc-unsafe-memory-access");
-        checkout.installJdk("25.0.1");
+    void aNewerJavaRunsTheSameBuild() throws Exception {
+        checkout.run();
+        checkout.installJdk("26.0.1");
+
         assertThat(checkout.run().out()).contains("--sun-misc-unsafe-memory-access=allow");
         assertThat(checkout.builds()).isEqualTo(1);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a shell script")
 class PackageLauncherTest {
     private static final String PREPARING =
-            "preparing Banyan for Java 21.0.1 (first use), which can take a minute ...\n";
+            "preparing Banyan for Java 25.0.1 (first use), which can take a minute ...\n";
 
     @TempDir
     Path directory;
@@ -76,8 +76,8 @@ class PackageLauncherTest {
             assertThat(second.out()).isEqualTo(first.out());
         });
 
-        checkout.installJdk("21.0.2");
-        assertThat(run("version").err()).isEqualTo(PREPARING.replace("21.0.1", "21.0.2"));
+        checkout.installJdk("25.0.2");
+        assertThat(run("version").err()).isEqualTo(PREPARING.replace("25.0.1", "25.0.2"));
     }
 
     @Test
@@ -87,7 +87,7 @@ class PackageLauncherTest {
         run("version");
         nameTheBuild("two");
 
-        assertThat(run("version").out()).contains("/classes/two-21.0.1");
+        assertThat(run("version").out()).contains("/classes/two-25.0.1");
     }
 
     @Test
@@ -114,7 +114,7 @@ class PackageLauncherTest {
                 kill $PPID
                 exec sleep 60
                 """);
-        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"17.0.15\"\n");
+        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"25.0.3\"\n");
 
         assertThat(run("version").exitCode()).isEqualTo(143);
 
@@ -140,7 +140,7 @@ class PackageLauncherTest {
     @Test
     void prefersTheJavaThatThePackageBrings() throws IOException {
         Checkout.executable(installed.resolve("runtime/bin/java"), "#!/bin/sh\necho its own\n");
-        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"17.0.15\"\n");
+        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"25.0.3\"\n");
 
         assertThat(run("version").out()).isEqualTo("its own\n");
     }
@@ -157,39 +157,39 @@ class PackageLauncherTest {
 
     @Test
     void saysWhichJavaToInstall() throws IOException {
-        checkout.installJdk("11.0.2");
+        checkout.installJdk("21.0.2");
 
         assertThat(run("version").err())
-                .contains("is too old; install Java 17 or newer", "openjdk-17-jre-headless")
+                .contains("is too old; install Java 25 or newer", "openjdk-25-jre-headless")
                 .hasLineCount(1);
     }
 
     @Test
     void takesTheNewestInstalledJavaOnlyIfTheDefaultIsMissingOrTooOld() throws IOException {
         checkout.installSystemJava("java-1.8.0", "1.8.0_402");
-        checkout.installSystemJava("java-21", "21.0.2");
-        checkout.installSystemJava("jre-17", "17.0.9");
-        checkout.installJdk("11.0.2");
+        checkout.installSystemJava("java-26", "26.0.2");
+        checkout.installSystemJava("jre-25", "25.0.9");
+        checkout.installJdk("21.0.2");
         assertThat(run("version").err()).as("JAVA_HOME is binding").contains("is too old");
 
         checkout.unset("JAVA_HOME");
-        assertThat(run("version").out()).isEqualTo("java-21\n");
+        assertThat(run("version").out()).isEqualTo("java-26\n");
 
         checkout.putJavaOnPath();
-        assertThat(run("version").out()).isEqualTo("java-21\n");
+        assertThat(run("version").out()).isEqualTo("java-26\n");
 
-        checkout.installJdk("17.0.1");
+        checkout.installJdk("25.0.1");
         assertThat(run("version").out()).contains("dev.banyan.server.Main");
     }
 
     @Test
     void namesTheDefaultJavaIfAllAreTooOld() throws IOException {
-        checkout.installSystemJava("java-1.8.0", "1.8.0_402");
-        checkout.installJdk("11.0.2");
+        checkout.installSystemJava("java-24", "24.0.2");
+        checkout.installJdk("21.0.2");
         checkout.putJavaOnPath();
 
         assertThat(run("version").err())
-                .contains("Java 11.0.2 in", "is too old")
+                .contains("Java 21.0.2 in", "is too old")
                 .hasLineCount(1);
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** A Debian of its own in a directory, without Java and without systemd. What is mounted there goes with the process that needs it. */
 final class CleanSystem {
-    private static final String RELEASE = "bookworm";
+    private static final String RELEASE = "trixie";
     private static final String MIRROR = "http://deb.debian.org/debian";
     private static final String ENTER = "mount -t proc proc \"$0/proc\" && exec chroot \"$0\" \"$@\"";
 

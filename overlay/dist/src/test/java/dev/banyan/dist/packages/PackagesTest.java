@@ -109,7 +109,7 @@ class PackagesTest {
                 .contains(
                         "\nVersion: " + BuildVersion.debianVersion(),
                         "\nArchitecture: all\n",
-                        "| java17-runtime-headless");
+                        "| java25-runtime-headless");
     }
 
     @Test

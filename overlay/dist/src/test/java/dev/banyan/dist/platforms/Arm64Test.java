@@ -17,13 +17,13 @@ class Arm64Test {
             tar -xz --strip-components=1 -C portable -f '%s.tar.gz'
             linux/runtime/bin/java -cp 'portable/lib/*' dev.banyan.server.PlatformJars arm64/lib aarch64
             cp portable/banyan arm64
-            cp '%2$s/usr/lib/jvm/java-17-openjdk-arm64/release' arm64/runtime
+            cp '%2$s/usr/lib/jvm/java-25-openjdk-arm64/release' arm64/runtime
             install /dev/stdin arm64/runtime/bin/java <<'END'
             #!/bin/sh
             echo $$ >arm.pid
-            exec '%2$s/usr/bin/qemu-aarch64-static' -cpu cortex-a72 -L '%2$s' '%2$s/usr/lib/jvm/java-17-openjdk-arm64/bin/java' "$@"
+            exec '%2$s/usr/bin/qemu-aarch64' -cpu cortex-a72 -L '%2$s' '%2$s/usr/lib/jvm/java-25-openjdk-arm64/bin/java' "$@"
             END
-            """;
+            """.formatted(Sandbox.ARCHIVE, Sandbox.TOOLS.resolve("arm64"));
 
     @TempDir
     Path directory;
@@ -31,7 +31,7 @@ class Arm64Test {
     @Test
     void aNodeUsesAllItsNativeLibraries() throws IOException {
         try (Sandbox sandbox = new Sandbox(directory)) {
-            sandbox.run(INSTALL.formatted(Sandbox.ARCHIVE, Sandbox.TOOLS.resolve("arm64")));
+            sandbox.run(INSTALL);
             sandbox.startIssuer("banyan.bulk.patch = always");
             sandbox.run("banyan " + sandbox.join("arm", 7460));
             sandbox.configure("arm", "banyan.bulk.patch = always\nbanyan.topic.durable = [orders]");

@@ -78,7 +78,7 @@ class WindowsTest {
     void theLauncherNamesAMissingOrOldJava() throws IOException {
         linux.run("mkdir -p old/bin; touch old/bin/java.exe; echo 'JAVA_VERSION=\"1.8.0_402\"' >old/release");
 
-        assertFails(windows.attempt("set JAVA_HOME=", "banyan version"), "no Java found", "install Java 17");
+        assertFails(windows.attempt("set JAVA_HOME=", "banyan version"), "no Java found", "install Java 25");
         assertFails(
                 windows.attempt("set JAVA_HOME=C:\\none", "banyan version"),
                 "\"C:\\none\", which has no bin\\java.exe");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of the guide as it prints them. */
+/** Runs the examples of the guide as it prints them. Node.js must find the package {@code eventsource} through {@code NODE_PATH}. */
 @Tag("long")
 class HttpTopicsGuideTest {
     private static final String AWKWARD = "one\n\ndata: two\r\nid: 3\revent: four";
@@ -27,8 +27,7 @@ class HttpTopicsGuideTest {
     @TempDir
     Path directory;
 
-    private final Map<String, String> environment =
-            new HashMap<>(Map.of("NODE_PATH", "/usr/share/nodejs", "no_proxy", "*"));
+    private final Map<String, String> environment = new HashMap<>(Map.of("no_proxy", "*"));
     private final List<Process> processes = new ArrayList<>();
 
     private record Client(Process process, Path output) {
