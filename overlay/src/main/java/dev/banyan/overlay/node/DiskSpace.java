@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.base.storage.FreeSpace;
 import dev.banyan.overlay.base.storage.StorageSettings;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.status.NodeStatus;
 import java.io.File;
 import java.nio.file.Path;
@@ -37,7 +38,8 @@ final class DiskSpace {
         if (!isMeasuring.compareAndSet(false, true)) {
             return CompletableFuture.completedStage(last);
         }
-        return CompletableFuture.supplyAsync(this::read)
+        // Not on the common pool, which has a single thread on two processors.
+        return CompletableFuture.supplyAsync(this::read, ListenerThreads.POOL)
                 .completeOnTimeout(last, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.server.daemon;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.group.membership.ControlSystem;
 import dev.banyan.overlay.net.security.NodeTls;
@@ -121,7 +122,7 @@ final class RemotePort {
                 throw why;
             }
             warnIfDue(why.getMessage() + "; retrying");
-            CompletableFuture.delayedExecutor(BIND_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(BIND_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                     .execute(() -> serve(system));
             return;
         }

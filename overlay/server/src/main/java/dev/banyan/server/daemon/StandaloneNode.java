@@ -8,6 +8,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.group.membership.ControlSystem;
 import dev.banyan.overlay.net.link.EnrolmentPort;
@@ -237,7 +238,7 @@ public final class StandaloneNode implements AutoCloseable {
         if (adminWarnings.shouldLog(System.nanoTime())) {
             LOG.warn("{}; retrying every {}", why.getMessage(), Durations.format(ADMIN_RETRY_DELAY));
         }
-        CompletableFuture.delayedExecutor(ADMIN_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(ADMIN_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                 .execute(() -> serveAdmin(system));
     }
 

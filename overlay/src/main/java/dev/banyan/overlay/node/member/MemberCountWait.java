@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ final class MemberCountWait {
     private final Supplier<CompletionStage<Integer>> countAtRoot;
     private final BooleanSupplier hasLeft;
     private final Executor pollTimer =
-            CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL);
     private final CompletableFuture<Done> enough = new CompletableFuture<>();
     private volatile int lastCount;
     /** The number of consecutive polls that did not ask the root. Needs no lock, because only one poll runs at a time. */

@@ -27,8 +27,8 @@ final class SharedPublishers {
     /** The bytes charged per message on top of its size. This also bounds the number of pending receipts of small messages. */
     private static final int OVERHEAD_BYTES = 256;
 
-    /** A direct executor would run callbacks under locks, and CompletableFuture replaces a small common pool by a thread per task. */
-    private static final Executor CALLBACKS = task -> ForkJoinPool.commonPool().execute(task);
+    /** A direct executor would run callbacks under locks. */
+    private static final Executor CALLBACKS = ForkJoinPool.commonPool();
 
     private static final class Shared {
         final Publisher<byte[]> publisher;

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.fetch.cache;
 
 import dev.banyan.overlay.base.platform.AtomicRenamer;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -146,7 +147,7 @@ public final class OutputFiles implements AutoCloseable {
 
         /** Closes the file once members have stopped requesting it. Call when the client has finished. */
         public void closeWhenIdle() {
-            CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                     .execute(() -> {
                         if (recentlyRequested.getAndSet(false)) {
                             closeWhenIdle();
