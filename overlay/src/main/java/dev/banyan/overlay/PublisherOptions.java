@@ -20,7 +20,7 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
 
     public PublisherOptions {
         timeout.ifPresent(atMost -> {
-            if (atMost.isNegative() || atMost.isZero() || atMost.compareTo(TIMEOUT_MAX) > 0) {
+            if (!atMost.isPositive() || atMost.compareTo(TIMEOUT_MAX) > 0) {
                 throw new IllegalArgumentException("the acknowledgement timeout must be above zero and at most "
                         + Durations.format(TIMEOUT_MAX) + ", was " + Durations.format(atMost));
             }

@@ -53,7 +53,7 @@ record Layout(List<Jvm> jvms) {
 
     /** Spreads nodes evenly over as few JVMs as possible. JVMs without seeds alternate between the sides. */
     private static void add(List<Jvm> jvms, Kind kind, List<String> nodes, int perJvm) {
-        int count = (nodes.size() + perJvm - 1) / perJvm;
+        int count = Math.ceilDiv(nodes.size(), perJvm);
         for (int i = 0; i < count; i++) {
             List<String> share = nodes.subList(i * nodes.size() / count, (i + 1) * nodes.size() / count);
             int side = kind == Kind.SEEDS || jvms.getLast().side() == 1 ? 0 : 1;

@@ -166,7 +166,7 @@ public final class ChildProcess implements AutoCloseable {
     /** Returns whether the process exits in time. Throws a {@link BenchException} if the thread is interrupted. */
     public boolean awaitExit(Duration timeout) {
         try {
-            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return process.waitFor(timeout);
         } catch (InterruptedException e) {
             throw BenchException.interrupted(e);
         }

@@ -53,9 +53,7 @@ public final class Parallel {
 
     /** Returns a daemon thread that has not started. */
     public static Thread newThread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Starts a thread. The future fails if the task does. */

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -134,7 +133,7 @@ public final class RunDirectory implements AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             cleaner.getOutputStream().close();
-            cleaner.waitFor(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cleaner.waitFor(REMOVE_TIMEOUT);
         } catch (IOException e) {
             throw new BenchException("the process that cleans up has ended; remove " + root + " manually", e);
         } catch (InterruptedException e) {

@@ -20,7 +20,7 @@ public final class Latencies {
 
     /** Records a latency. Small differences between clocks can make it negative; it then counts as 0. */
     public void add(long nanos) {
-        histogram.recordValue(Math.max(0, Math.min(nanos, NANOS_MAX)));
+        histogram.recordValue(Math.clamp(nanos, 0, NANOS_MAX));
     }
 
     public void clear() {

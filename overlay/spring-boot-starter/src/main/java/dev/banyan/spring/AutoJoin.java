@@ -23,7 +23,7 @@ final class AutoJoin {
 
     static Duration timeout(Environment environment) {
         Duration timeout = Binder.get(environment).bind(TIMEOUT, Duration.class).orElse(DEFAULT_TIMEOUT);
-        if (timeout.isNegative() || timeout.isZero()) {
+        if (!timeout.isPositive()) {
             throw NodeStartException.invalidSetting(TIMEOUT + ": must be a positive duration, was " + timeout, null);
         }
         return timeout;

@@ -63,7 +63,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     }
 
     private static long nanos(FiniteDuration duration) {
-        return Math.max(0, Math.min(duration.toNanos(), DELAY_MAX_NANOS));
+        return Math.clamp(duration.toNanos(), 0, DELAY_MAX_NANOS);
     }
 
     private Task start(Task task) {

@@ -140,7 +140,7 @@ public final class BanyanCluster
      * @throws IllegalArgumentException unless the timeout is positive
      */
     public synchronized BanyanCluster withTimeout(Duration timeout) {
-        if (timeout.isNegative() || timeout.isZero()) {
+        if (!timeout.isPositive()) {
             throw new IllegalArgumentException("the timeout must be positive, was " + timeout);
         }
         this.timeout = timeout;

@@ -151,8 +151,8 @@ final class Improvement {
     }
 
     long intervalNanos() {
-        long interval = Backoff.doubled(
-                AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(failedLooks, DOUBLINGS_MAX)));
+        long interval =
+                Backoff.doubled(AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.clamp(failedLooks, 0, DOUBLINGS_MAX));
         long most = IMPROVE_INTERVAL_MAX.toNanos();
         return Math.min(interval, most);
     }

@@ -74,11 +74,7 @@ public final class Section {
 
     /** Reads a positive duration. The value must have a unit. */
     public Duration positiveDuration(String key) {
-        return read(
-                key,
-                "must be a positive duration" + UNIT_HINT,
-                Section::parseDuration,
-                duration -> !duration.isNegative() && !duration.isZero());
+        return read(key, "must be a positive duration" + UNIT_HINT, Section::parseDuration, Duration::isPositive);
     }
 
     /** Reads a positive duration as an advanced setting, whose default is {@code fallback}. */

@@ -46,7 +46,7 @@ public record SimSettings(
             throw new IllegalArgumentException("retransmitDelay and jitterMax must not be negative, were "
                     + Durations.format(retransmitDelay) + " and " + Durations.format(jitterMax));
         }
-        if (dialTimeout.isNegative() || dialTimeout.isZero()) {
+        if (!dialTimeout.isPositive()) {
             throw new IllegalArgumentException("dialTimeout must be positive, was " + Durations.format(dialTimeout));
         }
     }

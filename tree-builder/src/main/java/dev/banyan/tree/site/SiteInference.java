@@ -120,7 +120,7 @@ public final class SiteInference {
         if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < separationNanos) {
             return propose(members, new LinkedHashMap<>(), List.of());
         }
-        nearNanos = Math.max(BETWEEN_NANOS_MIN, Math.min(NEAR_NANOS_MAX, links.betweenNanos() / 2));
+        nearNanos = Math.clamp(links.betweenNanos() / 2, BETWEEN_NANOS_MIN, NEAR_NANOS_MAX);
         landmarks.retainAll(tops.keySet());
         measuring.addAll(landmarks);
         times.keySet().retainAll(measuring);
@@ -133,7 +133,7 @@ public final class SiteInference {
                 .filter(member -> member.isDialable()
                         && hasMeasuredAll(member)
                         && landmarkOf(member).isEmpty())
-                .limit(Math.min(NEW_LANDMARKS_MAX, Math.max(NEW_LANDMARKS_MIN, landmarks.size())))
+                .limit(Math.clamp(landmarks.size(), NEW_LANDMARKS_MIN, NEW_LANDMARKS_MAX))
                 .toList();
         if (landmarks.size() + unplaced.size() > SiteMessage.LANDMARKS_MAX) {
             return propose(members, new LinkedHashMap<>(), List.of());

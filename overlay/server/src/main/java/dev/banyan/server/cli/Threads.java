@@ -6,9 +6,7 @@ public final class Threads {
 
     /** Returns an unstarted daemon thread, so that a blocked read cannot keep the process alive after the command. */
     public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Removes a shutdown hook, unless the shutdown has begun. */

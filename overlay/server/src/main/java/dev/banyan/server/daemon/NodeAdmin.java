@@ -215,9 +215,10 @@ final class NodeAdmin implements AdminBackend {
     }
 
     private void startThread(String purpose, Runnable task) {
-        Thread thread = new Thread(task, "banyan-" + node.name() + "-" + purpose);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform()
+                .name("banyan-" + node.name() + "-" + purpose)
+                .daemon()
+                .start(task);
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,7 @@ public final class Systemd {
     static String run(List<String> command) throws IOException {
         Process process = Programs.builder(command).redirectErrorStream(true).start();
         try {
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT)) {
                 throw new IOException(command.getFirst() + " timed out");
             }
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -158,7 +158,7 @@ public final class AtomicRenamer {
 
     private void pause() throws InterruptedIOException {
         try {
-            Thread.sleep(pause.toMillis());
+            Thread.sleep(pause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting to replace a file");

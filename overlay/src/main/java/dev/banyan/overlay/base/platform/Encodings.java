@@ -16,13 +16,9 @@ public final class Encodings {
         if (OperatingSystem.named(properties.getProperty("os.name", "")) != OperatingSystem.WINDOWS) {
             return ofArguments(properties);
         }
-        // Without a console, Java 17 sets neither stdout property, and Java 19 sets stdout.encoding to native.encoding.
-        // A console's code page is spelt differently from native.encoding, so equal values mean that there is no
-        // console.
+        // Without a console, stdout.encoding is native.encoding. A console's code page is always spelt differently.
         String stdoutEncoding = properties.getProperty("stdout.encoding", "");
-        return charsetOrUtf8(properties.getProperty(
-                "sun.stdout.encoding",
-                stdoutEncoding.equals(properties.getProperty("native.encoding")) ? "" : stdoutEncoding));
+        return charsetOrUtf8(stdoutEncoding.equals(properties.getProperty("native.encoding")) ? "" : stdoutEncoding);
     }
 
     /** The encoding in which the JVM receives its arguments. */

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. Java 17 has
- * no API for that, so this runs {@code cp --reflink}. Blocking; thread-safe.
+ * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. {@link Files#copy}
+ * would silently write a full copy, for which no space is reserved, where it cannot clone. So this runs {@code cp --reflink}. Blocking; thread-safe.
  */
 public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);

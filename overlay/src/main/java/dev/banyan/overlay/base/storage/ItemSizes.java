@@ -115,7 +115,7 @@ final class ItemSizes {
     }
 
     private void add(StoredItem item, Path file, BasicFileAttributes attributes, int linkCount) {
-        long bytes = (attributes.size() + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        long bytes = Math.ceilDiv(attributes.size(), BLOCK_BYTES) * BLOCK_BYTES;
         if (linkCount == 1 && bytes < SPARSE_BYTES_MIN) {
             used.merge(item, bytes, Long::sum);
             return;

@@ -52,9 +52,7 @@ public final class LibraryThreads {
 
     /** Returns a tracked daemon thread that has not been started. */
     public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return track(thread);
+        return track(Thread.ofPlatform().name(name).daemon().unstarted(task));
     }
 
     /** Returns a factory of tracked threads, whose names are {@code prefix} and a number. */

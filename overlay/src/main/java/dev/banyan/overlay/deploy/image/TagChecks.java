@@ -129,7 +129,7 @@ public final class TagChecks {
             if (required.filter(this::hasRevisions).isPresent()) {
                 return Optional.empty();
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
+            Thread.sleep(RETRY_DELAY);
         } while (System.nanoTime() - deadlineNanos < 0);
         recheckWhileStale();
         return Optional.of(

@@ -22,7 +22,7 @@ public final class BlockChecksums {
 
     /** Returns the length of the checksums for this many bytes of content. */
     public static long lengthFor(long contentBytes) {
-        return (contentBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * Integer.BYTES;
+        return Math.ceilDiv(contentBytes, BLOCK_BYTES) * Integer.BYTES;
     }
 
     public static int of(byte[] bytes, int offset, int length) {

@@ -43,7 +43,7 @@ public final class RouteSearch {
      */
     public ProxySettings run(Duration timeout, Consumer<String> onFirstRetry) throws EnrolException {
         // One share of the timeout is reserved for the enrolment request that follows.
-        long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, timeout.toNanos() / (routes.size() + 1)));
+        long turnNanos = Math.clamp(timeout.toNanos() / (routes.size() + 1), TURN_NANOS_MIN, TURN_NANOS_MAX);
         long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * TURN_NANOS_MIN);
         return IssuerClient.retrying(() -> tryEachRoute(turnNanos, endNanos), timeout, onFirstRetry);
     }

@@ -154,7 +154,7 @@ public record LinkSettings(
     private static int threads(Section section) {
         int threads = section.intBetween(0, 256, "threads");
         int half = Runtime.getRuntime().availableProcessors() / 2 + 1;
-        return threads > 0 ? threads : Math.max(2, Math.min(half, AUTOMATIC_THREADS_MAX));
+        return threads > 0 ? threads : Math.clamp(half, 2, AUTOMATIC_THREADS_MAX);
     }
 
     private static Transport transport(Section section) {

@@ -13,11 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads an implementation of SHA256withECDSA on P-256 that is ten times as fast as that of JDK 17, if Bouncy Castle is on the class path. Loading
- * Bouncy Castle's signed jar takes about half a second, so this happens in the background, and only in a process that signs or verifies often.
+ * Loads an implementation of SHA256withECDSA on P-256 if Bouncy Castle is on the class path. It verifies about seven times as
+ * fast as the JDK's, and signs twice as fast. Loading Bouncy Castle's signed jar takes about half a second, so this happens in the
+ * background, and only in a process that signs or verifies often.
  */
 final class FastEcdsa {
-    /** This many operations take the JDK about half as long as loading Bouncy Castle does. */
+    /** This many operations take the JDK about a tenth of a second. */
     private static final int USES_BEFORE_LOADING = 128;
 
     /** An implementation of ECDSA on one curve. Signatures are in DER, as the JDK's are. */

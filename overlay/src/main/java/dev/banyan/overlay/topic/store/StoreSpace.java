@@ -149,6 +149,6 @@ final class StoreSpace {
     }
 
     private long stepBytes() {
-        return Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, room().freeBytes() / 4));
+        return Math.clamp(room().freeBytes() / 4, STEP_BYTES_MIN, STEP_BYTES_MAX);
     }
 }

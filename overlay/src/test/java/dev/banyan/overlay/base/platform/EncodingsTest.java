@@ -10,7 +10,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EncodingsTest {
     @ParameterizedTest
     @CsvSource({
-        "Windows 11, sun.stdout.encoding, cp437, IBM437",
         "Windows 11, stdout.encoding, cp437, IBM437",
         "Windows 11, stdout.encoding, cp1252, windows-1252",
         "Windows 11, stdout.encoding, Cp1252, UTF-8",

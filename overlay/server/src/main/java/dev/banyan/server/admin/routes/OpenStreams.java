@@ -175,7 +175,7 @@ final class OpenStreams extends AllDirectives {
     /** Completes when no stream is open and the last one has had time to flush, or soon after the timeout. */
     CompletableFuture<Done> drained(Duration timeout) {
         boolean isQuiet = openCount.get() == 0 && System.nanoTime() - lastChangeNanos >= LINGER.toNanos();
-        if (isQuiet || timeout.compareTo(Duration.ZERO) <= 0) {
+        if (isQuiet || !timeout.isPositive()) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
         return new CompletableFuture<Done>()

@@ -47,7 +47,7 @@ public final class ChunkIndex {
         }
         this.bytes = bytes;
         this.chunkBytes = size;
-        this.entries = new byte[(int) ((bytes + size - 1) / size) * ENTRY_BYTES];
+        this.entries = new byte[(int) Math.ceilDiv(bytes, size) * ENTRY_BYTES];
     }
 
     /** Indexes the content, on several processors. Throws {@link IllegalArgumentException} if the content exceeds {@link #BYTES_MAX}. */

@@ -125,7 +125,7 @@ final class RetryPolicy {
     void awaitTurn(String reason) {
         synchronized (this) {
             startClock();
-            if (remaining().filter(left -> left.compareTo(Duration.ZERO) <= 0).isPresent()) {
+            if (remaining().filter(left -> !left.isPositive()).isPresent()) {
                 throw new CommandFailedException(
                         "timed out, and nothing was changed: " + reason + "; retry, or raise --timeout");
             }

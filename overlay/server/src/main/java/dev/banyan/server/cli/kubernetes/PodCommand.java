@@ -155,8 +155,7 @@ public final class PodCommand {
                 console.print(pending.get());
                 logged = pending;
             }
-            TimeUnit.NANOSECONDS.sleep(
-                    Math.max(POLL_MIN.toNanos(), Math.min(POLL_MAX.toNanos(), waited / POLL_DIVISOR)));
+            TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / POLL_DIVISOR, POLL_MIN.toNanos(), POLL_MAX.toNanos()));
         }
     }
 }

@@ -66,9 +66,8 @@ final class MessageProgram {
     /** Sleeps, with exponential back-off, if this message is a redelivery of the previous message. */
     void backOffIfRedelivered(TopicLine message) {
         String name = nameOf(message);
-        pauseMillis = name.equals(lastMessageName)
-                ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis))
-                : 0;
+        pauseMillis =
+                name.equals(lastMessageName) ? Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX) : 0;
         lastMessageName = name;
         Waiting.pause(Duration.ofMillis(pauseMillis));
     }

@@ -54,7 +54,7 @@ public final class Format {
 
     /** Formats an age or uptime like {@link Durations#formatRounded}, with days, as in {@code 3 d 4 h}. A negative age (clock skew) shows as zero. */
     public static String duration(Duration duration) {
-        if (duration.isNegative() || duration.isZero()) {
+        if (!duration.isPositive()) {
             return Durations.format(Duration.ZERO);
         }
         return duration.toDays() == 0

@@ -49,9 +49,7 @@ final class AwaitedRange extends BlockInputStream {
         this.interval = interval;
         this.arrival = new FutureTask<>(() -> MirroredResponse.peek(buffered, LEAD_BYTES));
         // At most one such thread exists per handler. In the node's pool, these waits would starve other requests.
-        Thread thread = new Thread(arrival, "banyan-http-mirror-range");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("banyan-http-mirror-range").daemon().start(arrival);
     }
 
     @Override

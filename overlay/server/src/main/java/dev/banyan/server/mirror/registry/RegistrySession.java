@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -117,7 +116,7 @@ final class RegistrySession {
                         + delay.get().toSeconds() + " s");
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(delay.get().toMillis());
+                Thread.sleep(delay.get());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new OverlayException("interrupted while waiting for " + registry.name(), e);

@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -143,7 +142,7 @@ public final class StoredCredentials {
                         (host.equals(Registry.DOCKER_HUB) ? DOCKER_HUB_KEY : host).getBytes(StandardCharsets.UTF_8));
             }
             // A login fits into the pipe's buffer, so the helper can exit before its output is read.
-            if (!helper.waitFor(HELPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!helper.waitFor(HELPER_TIMEOUT)) {
                 throw new IOException(
                         "docker-credential-" + name + " did not finish within " + HELPER_TIMEOUT.toSeconds() + " s");
             }

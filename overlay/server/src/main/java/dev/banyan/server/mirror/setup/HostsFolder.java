@@ -46,7 +46,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     /** Reads a folder. A folder that does not exist yet counts as created by Banyan. */
     static HostsFolder read(Path path) throws IOException {
-        // Java 25 reports a path below a regular file as missing, where Java 17 fails.
+        // Java reports a path below a regular file as missing.
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new IOException(path + " is not a directory");
         }

@@ -69,7 +69,7 @@ final class LinkTimeout {
      *     stay open after a dry run or a failure
      */
     boolean advance(long nowNanos, boolean isWaiting, Predicate<NodeId> isUnfinishedRecipient) {
-        long elapsedNanos = Math.max(0, Math.min(GAP_MAX.toNanos(), nowNanos - updatedNanos));
+        long elapsedNanos = Math.clamp(nowNanos - updatedNanos, 0, GAP_MAX.toNanos());
         waitedNanos = isWaiting && linked.stream().noneMatch(isUnfinishedRecipient) ? waitedNanos + elapsedNanos : 0;
         updatedNanos = nowNanos;
         return waitedNanos >= TIMEOUT.toNanos();

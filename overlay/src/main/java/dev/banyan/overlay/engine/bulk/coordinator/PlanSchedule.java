@@ -125,7 +125,7 @@ final class PlanSchedule {
             SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
 
         intervalNanos = configuredIntervalNanos
-                * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
+                * Math.clamp(roster.size() / MEMBERS_PER_INTERVAL, 1, INTERVALS_MAX)
                 * (starved ? STARVED_INTERVALS : 1);
 
         long intervals = lastPlanNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - lastPlanNanos) / intervalNanos;

@@ -21,7 +21,7 @@ public record DiskPoolSettings(int threads, boolean shared, int queueTasks) {
     public static DiskPoolSettings from(Section section, boolean shared) {
         int threads = section.intBetween(0, 64, "threads");
         int processors = Runtime.getRuntime().availableProcessors();
-        int automatic = Math.max(AUTOMATIC_THREADS_MIN, Math.min(processors, AUTOMATIC_THREADS_MAX));
+        int automatic = Math.clamp(processors, AUTOMATIC_THREADS_MIN, AUTOMATIC_THREADS_MAX);
         return new DiskPoolSettings(threads > 0 ? threads : automatic, shared, QUEUE_TASKS);
     }
 }

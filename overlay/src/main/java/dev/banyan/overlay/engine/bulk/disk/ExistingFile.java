@@ -54,7 +54,7 @@ public final class ExistingFile {
             if (bytes > header.fileBytes() || bytes < header.bytesMin()) {
                 return Optional.empty();
             }
-            int chunkCount = (int) ((bytes + header.chunkBytes() - 1) / header.chunkBytes());
+            int chunkCount = (int) Math.ceilDiv(bytes, header.chunkBytes());
             return Optional.of(new ExistingFile(SourceFile.open(target, opener), chunkCount));
         } catch (IOException e) {
             LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());

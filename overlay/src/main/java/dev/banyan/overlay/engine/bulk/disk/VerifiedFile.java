@@ -68,7 +68,7 @@ public final class VerifiedFile implements ChunkFile {
     }
 
     public int chunkCount() {
-        return Math.toIntExact((sizeBytes + chunkBytes - 1) / chunkBytes);
+        return Math.toIntExact(Math.ceilDiv(sizeBytes, chunkBytes));
     }
 
     public byte[] digest(int index) throws StoreException {

@@ -144,7 +144,7 @@ public final class StripePlanner {
      * child in that stripe.
      */
     private static int childLimit(int receivers, int interiors) {
-        return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
+        return Math.max(1, Math.ceilDiv(receivers - 1, interiors));
     }
 
     /** Sets which members can connect to which. Initially, every member that accepts connections is reachable by all. */
@@ -368,7 +368,7 @@ public final class StripePlanner {
         if (eligible == 0) {
             return receivers;
         }
-        int stripesEach = (count + eligible - 1) / eligible;
+        int stripesEach = Math.ceilDiv(count, eligible);
         return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesEach / count);
     }
 

@@ -205,7 +205,7 @@ public record TransferHeader(
 
     /** Number of pages; 0 for an empty file. */
     public int pageCount() {
-        return (chunkCount() + chunksPerPage() - 1) / chunksPerPage();
+        return Math.ceilDiv(chunkCount(), chunksPerPage());
     }
 
     /** Bytes of the chunk; only the last may be shorter than {@link #chunkBytes}. */
@@ -349,9 +349,7 @@ public record TransferHeader(
      * transfer {@link #isPlanned}. Each link has a fixed cost, so the number is lower for small content.
      */
     public int sourcePeerCount() {
-        return isPlanned()
-                ? (int) Math.max(SOURCE_PEERS_MIN, Math.min(SOURCE_PEERS_MAX, fileBytes / BYTES_PER_SOURCE_PEER))
-                : 0;
+        return isPlanned() ? Math.clamp(fileBytes / BYTES_PER_SOURCE_PEER, SOURCE_PEERS_MIN, SOURCE_PEERS_MAX) : 0;
     }
 
     public int pageOf(int index) {

@@ -52,9 +52,7 @@ final class DepartureDetector {
 
     private long timeoutNanos() {
         long forSizeNanos = (members.size() + missingSinceNanos.size()) * TIMEOUT_NANOS_PER_MEMBER;
-        return cpuStarved
-                ? LONG_TIMEOUT_NANOS
-                : Math.min(LONG_TIMEOUT_NANOS, Math.max(TIMEOUT_MIN_NANOS, forSizeNanos));
+        return cpuStarved ? LONG_TIMEOUT_NANOS : Math.clamp(forSizeNanos, TIMEOUT_MIN_NANOS, LONG_TIMEOUT_NANOS);
     }
 
     void ceasedToBeRoot() {

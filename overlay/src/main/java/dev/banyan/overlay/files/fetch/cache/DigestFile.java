@@ -88,7 +88,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     }
 
     private static int chunkCount(long contentBytes, int chunkBytes) {
-        return Math.toIntExact((contentBytes + chunkBytes - 1) / chunkBytes);
+        return Math.toIntExact(Math.ceilDiv(contentBytes, chunkBytes));
     }
 
     /**

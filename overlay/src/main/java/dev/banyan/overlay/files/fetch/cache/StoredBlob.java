@@ -41,7 +41,7 @@ public final class StoredBlob {
         this.key = key;
         this.path = path;
         this.bytes = bytes;
-        this.chunkCount = Math.toIntExact((bytes + CHUNK_BYTES - 1) / CHUNK_BYTES);
+        this.chunkCount = Math.toIntExact(Math.ceilDiv(bytes, CHUNK_BYTES));
     }
 
     boolean isDamaged() {

@@ -80,7 +80,7 @@ public final class ManifestIndex {
             throw ManifestReader.corruptManifest(
                     "its files have " + reader.nextContentOffset() + " bytes, but " + contentBytes + " were announced");
         }
-        int blocks = (count + ManifestWriter.BLOCK_ENTRIES - 1) / ManifestWriter.BLOCK_ENTRIES;
+        int blocks = Math.ceilDiv(count, ManifestWriter.BLOCK_ENTRIES);
         return new ManifestIndex(
                 manifest,
                 manifestBytes,

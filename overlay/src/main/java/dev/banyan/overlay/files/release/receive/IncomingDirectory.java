@@ -241,7 +241,7 @@ final class IncomingDirectory implements DirectoryCopy {
                     isHardLinkByAdoptedPath.put(source.entry().path(), source.isLink());
                     runStart = source.position() == runEnd ? runStart : source.position();
                     runEnd = source.position() + source.entry().sizeBytes();
-                    int first = (int) ((runStart + header.chunkBytes() - 1) / header.chunkBytes());
+                    int first = (int) Math.ceilDiv(runStart, header.chunkBytes());
                     int end = runEnd == header.fileBytes() ? header.chunkCount() : (int) (runEnd / header.chunkBytes());
                     chunks.set(first, Math.max(first, end));
                 }
@@ -278,8 +278,7 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     private boolean hasWholeManifest() {
-        return chunksInStreamFile.nextClearBit(0)
-                >= (directoryHeader.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
+        return chunksInStreamFile.nextClearBit(0) >= Math.ceilDiv(directoryHeader.manifestBytes(), header.chunkBytes());
     }
 
     /** Once the manifest is verified, moves the contents that have arrived into their files. */

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java 17 cannot read the first two, so this runs {@code getfattr},
+ * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java cannot read the first two, so this runs {@code getfattr},
  * or else {@code getcap} and {@code getfacl}. These are installed wherever the programs that set such attributes are. Blocking; one thread.
  */
 public final class AttributeCheck {
