@@ -218,6 +218,7 @@ class LiveShellTest {
 
     @AfterEach
     void stop() {
+        shell.tryExecute(() -> shell.close("the test is over", false));
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
