@@ -575,6 +575,14 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>1.1.0</version>
+          <dependencies>
+            <!-- The plugin's own Groovy cannot read the classes of Java 25. -->
+            <dependency>
+              <groupId>org.apache.groovy</groupId>
+              <artifactId>groovy-jsr223</artifactId>
+              <version>5.1.3</version>
+            </dependency>
+          </dependencies>
           <configuration>
             <newVersion>
               <file>
