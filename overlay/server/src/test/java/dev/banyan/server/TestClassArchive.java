@@ -55,6 +55,7 @@ final class TestClassArchive {
                 CommandProcess.JAVA,
                 "-XX:ArchiveClassesAtExit=" + partial,
                 "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=allow",
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",

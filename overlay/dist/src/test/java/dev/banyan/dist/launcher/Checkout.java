@@ -55,6 +55,7 @@ final class Checkout implements AutoCloseable {
             echo "LC_ALL=${LC_ALL:-}"
             [ -z "${MALLOC_ARENA_MAX:-}" ] || echo "MALLOC_ARENA_MAX=$MALLOC_ARENA_MAX"
             for argument; do
+                case $argument in -XX:DumpLoadedClassList=*) echo java/lang/Object >"${argument#*=}" ;; esac
                 case $argument in -Xshare:dump) dumps=yes ;; -XX:SharedArchiveFile=*) [ -n "$dumps" ] && [ -e "$CHECKOUT/java-archives" ] && echo classes >"${argument#*=}" ;; esac
                 printf '%s\\n' "$argument"
                 last=$argument

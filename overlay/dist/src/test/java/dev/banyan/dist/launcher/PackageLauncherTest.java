@@ -91,6 +91,26 @@ class PackageLauncherTest {
     }
 
     @Test
+    void theArchiveIsCreatedWithTheAccessOptionsOfTheCommandsThatUseIt() throws IOException {
+        nameTheBuild("one");
+        Checkout.executable(checkout.jdk.resolve("bin/java"), """
+                #!/bin/sh
+                for argument; do
+                    case $argument in -XX:DumpLoadedClassList=*) echo java/lang/Object >"${argument#*=}" ;; esac
+                done
+                echo "$*" >>"$CHECKOUT/java-calls"
+                """);
+
+        run("version");
+
+        assertThat(checkout.read("java-calls").lines())
+                .as("the warm-up, the dump and the command")
+                .hasSize(3)
+                .allSatisfy(call -> assertThat(call)
+                        .contains("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
+    }
+
+    @Test
     void aMovedPackageGetsAnArchiveOfItsOwn() throws IOException {
         nameTheBuild("one");
         checkout.write("java-archives", "");

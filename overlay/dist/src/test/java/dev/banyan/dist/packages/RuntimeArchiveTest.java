@@ -110,6 +110,8 @@ class RuntimeArchiveTest {
         assertThat(Files.readAllLines(directory.resolve("classes.log")))
                 .noneMatch(line -> line.contains(" org.bouncycastle.") || line.contains(".HttpExt "))
                 .filteredOn(line -> !line.contains("shared objects file"))
+                // The JVM generates these for method handles, and no class list can name them.
+                .filteredOn(line -> !line.contains(" java.lang.invoke.LambdaForm$"))
                 .hasSizeBetween(1, 400);
     }
 
