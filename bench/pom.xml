@@ -64,7 +64,7 @@
       <id>peers</id>
       <dependencyManagement>
         <dependencies>
-          <!-- Pekko and Aeron disagree; Pekko uses it only for its own transport over Aeron. -->
+          <!-- Pekko and Aeron disagree. Pekko's remoting runs on Aeron's version, given access to jdk.internal.misc. -->
           <dependency>
             <groupId>org.agrona</groupId>
             <artifactId>agrona</artifactId>

@@ -16,6 +16,9 @@ public record Installation(List<String> command) {
     /** The garbage collector that the launcher selects. With the JVM's own choice, memory use would depend on the size of the machine. */
     private static final String COLLECTOR = "-XX:+UseSerialGC";
 
+    /** With Aeron on the class path, Pekko's remoting runs on Aeron's newer Agrona, which needs this option. */
+    private static final String AGRONA_ACCESS = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
+
     private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
 
     /** Returns the running build, or throws a {@link BenchException} if its launcher fails. */
@@ -50,6 +53,6 @@ public record Installation(List<String> command) {
 
     /** Returns the command that runs a main class from the class path of this JVM. */
     public static List<String> java(String mainClass) {
-        return Programs.java(List.of(COLLECTOR), System.getProperty("java.class.path"), mainClass);
+        return Programs.java(List.of(COLLECTOR, AGRONA_ACCESS), System.getProperty("java.class.path"), mainClass);
     }
 }

@@ -10,10 +10,13 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
+import org.jgroups.conf.ConfiguratorFactory;
+import org.jgroups.conf.ProtocolStackConfigurator;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
@@ -69,10 +72,17 @@ public final class JGroupsPeer implements Peer {
 
     /** Returns an unconnected channel, given its own address and that of the first member, which may be the same. */
     static JChannel channel(String own, String first) throws Exception {
-        System.setProperty("jgroups.bind_addr", own.substring(0, own.indexOf('[')));
-        System.setProperty("jgroups.bind_port", own.replaceAll(".*\\[(.*)]", "$1"));
+        String host = own.substring(0, own.indexOf('['));
+        // The failure detector reads its address from this property.
+        System.setProperty("jgroups.bind_addr", host);
         System.setProperty("jgroups.tcpping.initial_hosts", first);
-        return new JChannel("tcp.xml");
+        ProtocolStackConfigurator stack = ConfiguratorFactory.getStackConfigurator("tcp.xml");
+        // By default, the transport and its diagnostics listen on the machine's network.
+        Map<String, String> transport = stack.getProtocolStack().getFirst().getProperties();
+        transport.put("bind_addr", host);
+        transport.put("bind_port", own.replaceAll(".*\\[(.*)]", "$1"));
+        transport.put("diag.enabled", "false");
+        return new JChannel(stack);
     }
 
     @Override
