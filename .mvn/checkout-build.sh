@@ -18,7 +18,7 @@ fingerprint() {
 }
 
 require_maven() {
-    install="install Maven 3.10 or newer (README.md has the commands)"
+    install="install Maven 3.10 or newer (https://maven.apache.org/install.html)"
     maven=$(command -v mvn) || maven=${MAVEN_HOME:+$MAVEN_HOME/bin/mvn}
     [ -x "$maven" ] || fail "no Maven found, and Banyan has to be built: no mvn is on the PATH and MAVEN_HOME has none; $install"
     found=$("$maven" -v 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p')
