@@ -45,9 +45,9 @@ final class JournalEntries {
 
     /** Converts one event. Returns empty for events that the log omits, such as changes deeper in the subtree. */
     static Optional<JournalEntry> of(OverlayEvent event) {
-        switch (event) {
-            case OverlayEvent.ParentChanged e -> {
-                return Optional.of(new JournalEntry(
+        return switch (event) {
+            case OverlayEvent.ParentChanged e ->
+                Optional.of(new JournalEntry(
                         e.at().toString(),
                         "PARENT_CHANGED",
                         e.from().orElse(null),
@@ -58,57 +58,28 @@ final class JournalEntries {
                         JsonNumbers.millis(e.delayToRoot()),
                         JsonNumbers.millis(e.detached()),
                         e.reason().map(JournalEntries::reason).orElse(null)));
-            }
-            case OverlayEvent.Orphaned e -> {
-                return entry(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
-            }
-            case OverlayEvent.ChildAttached e -> {
-                return entry(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
-            }
-            case OverlayEvent.ChildDetached e -> {
-                return entry(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
-            }
-            case OverlayEvent.ChildSuspected e -> {
-                return entry(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
-            }
-            case OverlayEvent.RootChanged e -> {
-                return entry(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
-            }
-            case OverlayEvent.TreeImpaired e -> {
-                return entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
-            }
-            case OverlayEvent.ReceiverDemoted e -> {
-                return stallEntry(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
-            }
-            case OverlayEvent.ReceiverBlocks e -> {
-                return stallEntry(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
-            }
-            case OverlayEvent.SubscriberCut e -> {
-                return entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
-            }
-            case OverlayEvent.DemotedHere e -> {
-                return entry(
-                        e.at(),
-                        "DEMOTED_HERE",
-                        e.neighbour(),
-                        null,
-                        null,
-                        "topic " + e.topic() + " of " + e.publisher());
-            }
-            case OverlayEvent.LiveRefused e -> {
-                return entry(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
-            }
-            case OverlayEvent.Missed e -> {
-                return entry(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
-            }
-            case OverlayEvent.ControlLost e -> {
-                return entry(e.at(), "CONTROL_LOST", null, null, null, e.cause());
-            }
-            case OverlayEvent.GroupRebuilt e -> {
-                return entry(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
-            }
-            case OverlayEvent.ControlRestored e -> {
-                return Optional.of(new JournalEntry(
+            case OverlayEvent.Orphaned e -> entry(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
+            case OverlayEvent.ChildAttached e -> entry(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
+            case OverlayEvent.ChildDetached e -> entry(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
+            case OverlayEvent.ChildSuspected e ->
+                entry(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
+            case OverlayEvent.RootChanged e -> entry(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
+            case OverlayEvent.TreeImpaired e -> entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
+            case OverlayEvent.ReceiverDemoted e ->
+                stallEntry(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            case OverlayEvent.ReceiverBlocks e ->
+                stallEntry(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            case OverlayEvent.SubscriberCut e ->
+                entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
+            case OverlayEvent.DemotedHere e ->
+                entry(e.at(), "DEMOTED_HERE", e.neighbour(), null, null, "topic " + e.topic() + " of " + e.publisher());
+            case OverlayEvent.LiveRefused e ->
+                entry(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
+            case OverlayEvent.Missed e -> entry(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
+            case OverlayEvent.ControlLost e -> entry(e.at(), "CONTROL_LOST", null, null, null, e.cause());
+            case OverlayEvent.GroupRebuilt e -> entry(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
+            case OverlayEvent.ControlRestored e ->
+                Optional.of(new JournalEntry(
                         e.at().toString(),
                         "CONTROL_RESTORED",
                         null,
@@ -119,11 +90,8 @@ final class JournalEntries {
                         null,
                         JsonNumbers.millis(e.absence()),
                         null));
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            default -> Optional.empty();
+        };
     }
 
     private static JournalEntry.Reason reason(PlaceReason reason) {

@@ -21,39 +21,28 @@ public final class EventConverter {
 
     /** Returns empty for an effect that is not an event for operators. */
     public static Optional<OverlayEvent> of(LiveEffect effect, NodeId self, Instant at) {
-        switch (effect) {
-            case LiveEffect.NeighbourDemoted e -> {
-                return Optional.of(demoted(at, e.neighbour(), e.stream(), e.stalledNanos()));
-            }
-            case LiveEffect.SubscriberDemoted e -> {
-                return Optional.of(demoted(at, self, e.stream(), e.stalledNanos()));
-            }
-            case LiveEffect.BlockedByReceiver e -> {
-                return Optional.of(new OverlayEvent.ReceiverBlocks(
+        return switch (effect) {
+            case LiveEffect.NeighbourDemoted e -> Optional.of(demoted(at, e.neighbour(), e.stream(), e.stalledNanos()));
+            case LiveEffect.SubscriberDemoted e -> Optional.of(demoted(at, self, e.stream(), e.stalledNanos()));
+            case LiveEffect.BlockedByReceiver e ->
+                Optional.of(new OverlayEvent.ReceiverBlocks(
                         at,
                         e.receiver().name(),
                         e.stream().topic(),
                         e.stream().publisher().name(),
                         Duration.ofNanos(e.stalledNanos())));
-            }
-            case LiveEffect.DisconnectSubscription e -> {
-                return Optional.of(new OverlayEvent.SubscriberCut(
+            case LiveEffect.DisconnectSubscription e ->
+                Optional.of(new OverlayEvent.SubscriberCut(
                         at, e.stream().topic(), e.stream().publisher().name()));
-            }
-            case LiveEffect.DemotedByNeighbour e -> {
-                return Optional.of(new OverlayEvent.DemotedHere(
+            case LiveEffect.DemotedByNeighbour e ->
+                Optional.of(new OverlayEvent.DemotedHere(
                         at,
                         e.neighbour().name(),
                         e.stream().topic(),
                         e.stream().publisher().name()));
-            }
-            case LiveEffect.LimitReached e -> {
-                return Optional.of(new OverlayEvent.LiveRefused(at, e.what(), e.setting()));
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            case LiveEffect.LimitReached e -> Optional.of(new OverlayEvent.LiveRefused(at, e.what(), e.setting()));
+            default -> Optional.empty();
+        };
     }
 
     private static OverlayEvent demoted(Instant at, NodeId receiver, StreamId stream, long stalledNanos) {
@@ -78,9 +67,9 @@ public final class EventConverter {
 
     /** Returns empty for an internal event. */
     public static Optional<OverlayEvent> of(TreeEvent event, Instant at) {
-        switch (event) {
-            case TreeEvent.ParentChanged e -> {
-                return Optional.of(new OverlayEvent.ParentChanged(
+        return switch (event) {
+            case TreeEvent.ParentChanged e ->
+                Optional.of(new OverlayEvent.ParentChanged(
                         at,
                         e.from().map(NodeId::name),
                         e.to().map(NodeId::name),
@@ -90,54 +79,42 @@ public final class EventConverter {
                         Duration.ofNanos(e.delayToRootNanos()),
                         Duration.ofNanos(e.detachedNanos()),
                         e.reason().map(EventConverter::reason)));
-            }
-            case TreeEvent.Orphaned e -> {
-                return Optional.of(new OverlayEvent.Orphaned(
+            case TreeEvent.Orphaned e ->
+                Optional.of(new OverlayEvent.Orphaned(
                         at, e.lostParent().name(), e.cause().name(), e.detail()));
-            }
-            case TreeEvent.ChildAttached e -> {
-                return Optional.of(new OverlayEvent.ChildAttached(at, e.child().name()));
-            }
-            case TreeEvent.ChildDetached e -> {
-                return Optional.of(new OverlayEvent.ChildDetached(at, e.child().name(), e.reason()));
-            }
-            case TreeEvent.ChildSuspected e -> {
-                return Optional.of(new OverlayEvent.ChildSuspected(at, e.child().name(), e.suspected()));
-            }
-            case TreeEvent.RootChanged e -> {
-                return Optional.of(new OverlayEvent.RootChanged(at, e.root().name()));
-            }
-            case TreeEvent.MemberAttached e -> {
-                return Optional.of(new OverlayEvent.MemberAttached(
+            case TreeEvent.ChildAttached e ->
+                Optional.of(new OverlayEvent.ChildAttached(at, e.child().name()));
+            case TreeEvent.ChildDetached e ->
+                Optional.of(new OverlayEvent.ChildDetached(at, e.child().name(), e.reason()));
+            case TreeEvent.ChildSuspected e ->
+                Optional.of(new OverlayEvent.ChildSuspected(at, e.child().name(), e.suspected()));
+            case TreeEvent.RootChanged e ->
+                Optional.of(new OverlayEvent.RootChanged(at, e.root().name()));
+            case TreeEvent.MemberAttached e ->
+                Optional.of(new OverlayEvent.MemberAttached(
                         at, e.member().id().name(), e.parent().name()));
-            }
-            case TreeEvent.MemberDetached e -> {
-                return Optional.of(
-                        new OverlayEvent.MemberDetached(at, e.member().name(), e.reason()));
-            }
-            case TreeEvent.ForeignBuilder e -> {
-                return Optional.of(
+            case TreeEvent.MemberDetached e ->
+                Optional.of(new OverlayEvent.MemberDetached(at, e.member().name(), e.reason()));
+            case TreeEvent.ForeignBuilder e ->
+                Optional.of(
                         new OverlayEvent.TreeImpaired(
                                 at,
                                 e.peer().name(),
                                 "banyan.tree.protocol is " + e.own() + " on this node and " + e.theirs() + " on "
                                         + e.peer().name()
                                         + ", so they cannot exchange proximity information; use the same protocol on all members"));
-            }
-            case TreeEvent.GroupOutgrewBuilder e -> {
-                return Optional.of(
+            case TreeEvent.GroupOutgrewBuilder e ->
+                Optional.of(
                         new OverlayEvent.TreeImpaired(
                                 at,
                                 e.refused().name(),
                                 e.refused().name() + " exceeds the limit of " + e.limit()
                                         + " members of the tree protocol; raise banyan.tree.narada.member-limit or"
                                         + " banyan.tree.planned.member-limit, whichever is in use, or set banyan.tree.protocol = nice"));
-            }
-            case TreeEvent.SearchStalled e -> {
-                return Optional.of(new OverlayEvent.TreeImpaired(at, e.node().name(), stalledSearchAdvice(e)));
-            }
-            case TreeEvent.FoundUnreachable e -> {
-                return Optional.of(
+            case TreeEvent.SearchStalled e ->
+                Optional.of(new OverlayEvent.TreeImpaired(at, e.node().name(), stalledSearchAdvice(e)));
+            case TreeEvent.FoundUnreachable e ->
+                Optional.of(
                         new OverlayEvent.TreeImpaired(
                                 at,
                                 e.node().name(),
@@ -145,11 +122,8 @@ public final class EventConverter {
                                         + e.node().displayAddress()
                                         + ", so it takes no children and gives way as the root until it restarts; open that port, correct"
                                         + " banyan.link.advertised-host, or set banyan.link.inbound = off if the node can only dial out"));
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            default -> Optional.empty();
+        };
     }
 
     private static String stalledSearchAdvice(TreeEvent.SearchStalled stalled) {

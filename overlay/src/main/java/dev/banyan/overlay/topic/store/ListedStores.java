@@ -74,23 +74,16 @@ record ListedStores(TopicRules rules) {
     }
 
     private static List<StreamKey> streamsOf(StoreMessage request) {
-        switch (request) {
-            case StoreMessage.Read read -> {
-                return List.of(read.stream());
-            }
-            case StoreMessage.Confirm confirm -> {
-                return List.of(confirm.stream());
-            }
-            case StoreMessage.ReadMany many -> {
-                return many.reads().stream().map(StoreMessage.Read::stream).toList();
-            }
-            case StoreMessage.FindStamps find -> {
-                return find.reads().stream().map(StoreMessage.Read::stream).toList();
-            }
-            default -> {
-                return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
-            }
-        }
+        return switch (request) {
+            case StoreMessage.Read read -> List.of(read.stream());
+            case StoreMessage.Confirm confirm -> List.of(confirm.stream());
+            case StoreMessage.ReadMany many ->
+                many.reads().stream().map(StoreMessage.Read::stream).toList();
+            case StoreMessage.FindStamps find ->
+                find.reads().stream().map(StoreMessage.Read::stream).toList();
+            case StoreMessage.FindNumbers find -> find.streams();
+            default -> List.of();
+        };
     }
 
     /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#isValidResponseTo answer} the request. */
@@ -100,33 +93,21 @@ record ListedStores(TopicRules rules) {
         }
         List<StreamKey> asked = streamsOf(request);
         IntPredicate isPermitted = i -> rules.permits(asked.get(i).topic(), node);
-        switch (response) {
-            case StoreMessage.Page page -> {
-                return page.withStreams(page.streams().stream()
+        return switch (response) {
+            case StoreMessage.Page page ->
+                page.withStreams(page.streams().stream()
                         .filter(summary -> rules.permits(summary.stream().topic(), node))
                         .toList());
-            }
-            case StoreMessage.LogPage page -> {
-                return page.filter(summary -> rules.permits(summary.stream().topic(), node));
-            }
-            case StoreMessage.Contents found -> {
-                return new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
-            }
-            case StoreMessage.Found found -> {
-                return new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
-            }
-            case StoreMessage.Content _
-            when !isPermitted.test(0) -> {
-                return NOTHING;
-            }
+            case StoreMessage.LogPage page ->
+                page.filter(summary -> rules.permits(summary.stream().topic(), node));
+            case StoreMessage.Contents found ->
+                new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
+            case StoreMessage.Found found -> new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
+            case StoreMessage.Content _ when !isPermitted.test(0) -> NOTHING;
             case StoreMessage.Confirmed _
-            when !isPermitted.test(0) -> {
-                return new StoreMessage.Failed("it is not listed in " + SETTING);
-            }
-            default -> {
-                return response;
-            }
-        }
+            when !isPermitted.test(0) -> new StoreMessage.Failed("it is not listed in " + SETTING);
+            default -> response;
+        };
     }
 
     private static <T> List<T> masked(List<T> items, IntPredicate isPermitted, T nothing) {
