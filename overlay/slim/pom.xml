@@ -36,6 +36,11 @@
           <groupId>org.apache.pekko</groupId>
           <artifactId>pekko-pki_2.13</artifactId>
         </exclusion>
+        <!-- Leases, which only the split brain resolver's strategy lease-majority uses. A node uses keep-majority. -->
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-coordination_2.13</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>com.typesafe</groupId>
           <artifactId>ssl-config-core_2.13</artifactId>
